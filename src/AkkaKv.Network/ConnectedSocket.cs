@@ -8,6 +8,9 @@ namespace AkkaKv.Network;
 /// <param name="Tls">TLS over it; null: none.</param>
 public sealed record ConnectedSocket(Socket Socket, TlsSession? Tls) : IDisposable
 {
+    /// <summary>Whether .NET watches the socket, as it does from the first asynchronous operation on. One that has connected without any is served by the threads of accepted sockets.</summary>
+    public bool IsWatched { get; init; } = true;
+
     /// <summary>What is said over it, as a stream; for who does not use a <see cref="TcpConnection"/>. The socket stays this object's.</summary>
     public Stream OpenStream() => Tls?.Stream ?? (Stream)new NetworkStream(Socket, ownsSocket: false);
 

@@ -74,7 +74,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
     /// <summary>Takes over a socket that has connected itself, with TLS or without.</summary>
     protected TcpConnection(ConnectedSocket connected, TrafficCounters traffic)
-        : this(connected.Socket, traffic, isOutgoing: true, connected.Tls)
+        : this(connected.Socket, traffic, isOutgoing: connected.IsWatched, connected.Tls)
     {
     }
 

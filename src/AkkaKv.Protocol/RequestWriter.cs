@@ -13,16 +13,7 @@ public static class RequestWriter
     public static void WriteArgument(IBufferWriter<byte> output, ReadOnlySpan<byte> argument)
     {
         WriteLength(output, argument.Length);
-        if (output is OutputBuffer buffer)
-        {
-            // It has segments of its own for what is large.
-            buffer.Write(argument);
-        }
-        else
-        {
-            output.Write(argument);
-        }
-
+        Copy(output, argument);
         output.Write("\r\n"u8);
     }
 
@@ -54,7 +45,7 @@ public static class RequestWriter
     {
         if (!request.Raw.IsEmpty)
         {
-            output.Write(request.Raw);
+            Copy(output, request.Raw);
             return;
         }
 
@@ -62,6 +53,19 @@ public static class RequestWriter
         for (int i = 0; i < request.Count; i++)
         {
             WriteArgument(output, request[i]);
+        }
+    }
+
+    private static void Copy(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes)
+    {
+        if (output is OutputBuffer buffer)
+        {
+            // It has segments of its own for what is large.
+            buffer.Write(bytes);
+        }
+        else
+        {
+            output.Write(bytes);
         }
     }
 

@@ -91,7 +91,7 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     }
 
     /// <summary>
-    /// What a replica refused waits for the master, as everything behind it does. A node that goes on refusing when the news of another master would have come is meant to,
+    /// What a replica refused waits for the master, as everything behind it does. A node that goes on refusing for as long as requests wait for a master is meant to,
     /// and the client reads what it says.
     /// </summary>
     public Refusal TakeBackIfRefused(ReadOnlySpan<byte> reply, long now)
@@ -102,7 +102,7 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
         if (!isBehindRefused && (!RefusedRequests.IsRefusal(reply) || expected.Transaction != _openTransaction))
             return Refusal.None;
         var since = expected.RefusedSince ?? now;
-        if (!isBehindRefused && now - since >= limits.HandoverTimeoutMs)
+        if (!isBehindRefused && now - since >= Math.Max(limits.HandoverTimeoutMs, limits.ParkTimeoutMs))
             return Refusal.None;
         Expected.Dequeue();
         _refusedTransaction = expected.Transaction;

@@ -29,8 +29,8 @@ internal sealed class RefusedRequests(long bytesMax)
     public bool IsFull => _answersBytes + _answer.Length > bytesMax;
 
     /// <summary>Whether a reply says that the node is a replica and did not execute the request, or ended its waiting for that reason.</summary>
-    public static bool IsRefusal(ReadOnlySpan<byte> reply) =>
-        reply.StartsWith("-READONLY "u8) || reply.StartsWith("-UNBLOCKED force unblock"u8) || (reply.StartsWith("-EXECABORT "u8) && reply.IndexOf("READONLY "u8) > 0);
+    public static bool IsRefusal(ReadOnlySpan<byte> reply) => reply is [(byte)'-', ..]
+        && (IsReadOnly(reply) || reply.StartsWith("-UNBLOCKED force unblock"u8) || (reply.StartsWith("-EXECABORT "u8) && reply.IndexOf("READONLY "u8) > 0));
 
     /// <summary>Keeps a copy of a request that is being sent. Returns its length; 0 when it is not kept.</summary>
     public int Keep(in Arguments request)
@@ -113,6 +113,10 @@ internal sealed class RefusedRequests(long bytesMax)
         _lacksPart = false;
         return all;
     }
+
+    /// <summary>By a node's own words: a script that has done its work may return an error of the same code.</summary>
+    private static bool IsReadOnly(ReadOnlySpan<byte> reply) =>
+        reply.StartsWith("-READONLY You can't write "u8) || reply.StartsWith("-READONLY This master "u8) || reply.StartsWith("-READONLY Can not run script "u8);
 
     private void Return(int kept, long now, long? refusedSince, long? waitsUntil, bool isAnswered)
     {

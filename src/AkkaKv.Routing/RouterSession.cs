@@ -75,6 +75,9 @@ public sealed class RouterSession
     /// <summary>What a connection must be to its master that the client shares; null: it can share none.</summary>
     internal SharedIdentity? Identity => _forwarder.IsTunnel ? null : _memory.Identity;
 
+    /// <summary>A shared connection owes it replies, and nothing stands in their way.</summary>
+    internal bool AwaitsShared => _sharing.IsOn && !_inFlight.AreAllAnswered && !_inFlight.IsAnyRefused;
+
     /// <summary>It has neither a connection nor anything to do.</summary>
     internal bool IsAsleep => !_link.IsConnected && !_link.IsConnecting && _parked.IsEmpty && _inFlight.AreAllAnswered;
 

@@ -9,6 +9,9 @@ public static class KeySlot
     /// <summary>Number of slots.</summary>
     public const int Count = 16384;
 
+    private const int Slices = 4;
+
+    /// <summary>The CRC of each byte, then of each byte with one, two and three zeros behind it.</summary>
     private static readonly ushort[] Table = BuildTable();
 
     /// <summary>The slot of a key.</summary>
@@ -29,6 +32,10 @@ public static class KeySlot
     private static ushort Crc16(ReadOnlySpan<byte> bytes)
     {
         var crc = 0;
+
+        // Slicing by four: these look-ups do not wait for each other.
+        for (; bytes.Length >= Slices; bytes = bytes[Slices..])
+            crc = Table[768 + (byte)((crc >> 8) ^ bytes[0])] ^ Table[512 + (byte)(crc ^ bytes[1])] ^ Table[256 + bytes[2]] ^ Table[bytes[3]];
         foreach (var value in bytes)
             crc = ((crc << 8) ^ Table[((crc >> 8) ^ value) & 0xFF]) & 0xFFFF;
         return (ushort)crc;
@@ -36,11 +43,11 @@ public static class KeySlot
 
     private static ushort[] BuildTable()
     {
-        var table = new ushort[256];
+        var table = new ushort[Slices * 256];
         for (var i = 0; i < table.Length; i++)
         {
-            var crc = i << 8;
-            for (var bit = 0; bit < 8; bit++)
+            var crc = (i % 256) << 8;
+            for (var bit = 0; bit < 8 * (1 + (i / 256)); bit++)
                 crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
             table[i] = (ushort)crc;
         }

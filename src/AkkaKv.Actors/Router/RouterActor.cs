@@ -157,8 +157,9 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         Masters = _hasShards ? MastersOfShards() : [(_settings.MasterName, _master is { } known ? new HostPort(known.Host, known.Port) : null)],
     };
 
+    /// <summary>The map goes on naming shards that have left, of whose nodes nothing is known any more.</summary>
     private List<(string, HostPort?)> MastersOfShards() => _shards is { IsComplete: true, Map: { } map }
-        ? [.. map.Shards.Select(name => (name, (HostPort?)new HostPort(_shards.Find(name)!.Master.Host, _shards.Find(name)!.Master.Port)))]
+        ? [.. map.Shards.Select(_shards.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)new HostPort(shard.Master.Host, shard.Master.Port)))]
         : [("of all shards", null)];
 
     private void OnMasterChanged(MasterChanged change)

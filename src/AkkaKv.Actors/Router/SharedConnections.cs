@@ -125,7 +125,7 @@ internal sealed class SharedConnections(TlsContext? tls, TrafficCounters traffic
         try
         {
             socket.Connect(endPoint);
-            return new SharedConnection(new ConnectedSocket(socket, null), traffic, RouterClient.NewId(), identity, needsTicks);
+            return new SharedConnection(new ConnectedSocket(socket, null) { IsWatched = false }, traffic, RouterClient.NewId(), identity, needsTicks);
         }
         catch (Exception e) when (Connector.IsFailure(e) || e is ObjectDisposedException)
         {

@@ -68,11 +68,12 @@ internal sealed class MovedRequests(ShardedSession session, Func<SlotMap?> map)
         return false;
     }
 
-    /// <summary>A shard has refused a request, because the slots are another one's.</summary>
-    public void Redirect(int from, SentRequest sent, PendingAnswer answer, int part, long now)
+    /// <summary>A shard has refused a request, because the slots are another one's. There is no copy of it if the router had not heard of their move.</summary>
+    public void Redirect(int from, SentRequest? sent, PendingAnswer answer, int part, long now)
     {
-        Forget();
-        _redirected.Enqueue((from, sent, answer, part, now));
+        if (sent is not null)
+            Forget();
+        _redirected.Enqueue((from, sent ?? new SentRequest([]), answer, part, now));
     }
 
     /// <summary>Sends what need not wait for news any more; returns whether there was something.</summary>

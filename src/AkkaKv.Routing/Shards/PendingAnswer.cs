@@ -1,3 +1,4 @@
+using System.Numerics;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -6,11 +7,25 @@ namespace AkkaKv.Routing.Shards;
 /// <summary>The reply that a client is owed to one request, in the order of its requests. The replies of different shards come in any order.</summary>
 internal sealed class PendingAnswer
 {
+    /// <summary>Up to this length an early reply is kept in an array of the answer's own: in <see cref="Early"/> it would occupy a whole segment.</summary>
+    public const int ShortMax = 512;
+
+    private byte[] _short = [];
+    private int _shortLength;
     private byte[]?[] _parts = [];
     private int _missing;
 
     /// <summary>What has come before its turn.</summary>
     public OutputBuffer Early { get; } = new();
+
+    /// <summary>What <see cref="EndShort"/> was given.</summary>
+    public ReadOnlySpan<byte> Short => _short.AsSpan(0, _shortLength);
+
+    /// <summary>The client gets a shard's reply as it is, and nothing of it is kept yet.</summary>
+    public bool IsPlain => !IsJoined && !IsMuted && Whole is null && Early.IsEmpty;
+
+    /// <summary>Its request is a plain one that came together with the one before it, and went to this shard; null: nothing is to wait for it.</summary>
+    public ShardLane? ComesSoonFrom { get; set; }
 
     /// <summary>All of it has come.</summary>
     public bool IsComplete { get; private set; }
@@ -37,6 +52,7 @@ internal sealed class PendingAnswer
     public void Begin(bool isMuted)
     {
         Early.Clear();
+        (_shortLength, ComesSoonFrom) = (0, null);
         (IsComplete, IsMuted, _parts, Places, Cursor) = (false, isMuted, [], null, null);
     }
 
@@ -61,6 +77,15 @@ internal sealed class PendingAnswer
 
         Early.MoveTo(whole.Answer.Early);
         whole.Answer.End();
+    }
+
+    /// <summary>A plain answer has come, in no more than <see cref="ShortMax"/> bytes.</summary>
+    public void EndShort(ReadOnlySpan<byte> reply)
+    {
+        if (_short.Length < reply.Length)
+            _short = new byte[BitOperations.RoundUpToPowerOf2((uint)reply.Length)];
+        reply.CopyTo(_short);
+        (_shortLength, IsComplete) = (reply.Length, true);
     }
 
     /// <summary>One of the parts is whole.</summary>

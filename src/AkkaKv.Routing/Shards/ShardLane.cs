@@ -35,6 +35,15 @@ internal sealed class ShardLane : IRouterEffects
     /// <summary>The beginning of a message.</summary>
     public OutputBuffer Message { get; } = new();
 
+    /// <summary>A part of a reply has come, so what comes next is not the beginning of one.</summary>
+    public bool IsInReply { get; set; }
+
+    /// <summary>The shared connection has said that replies are late, and none has come since.</summary>
+    public bool IsLate { get; set; }
+
+    /// <summary>Replies come over a shared connection: in a moment, or it says that they are late.</summary>
+    public bool IsPrompt => !IsLate && Session.AwaitsShared;
+
     /// <summary>Whether the session has written something that it has not handed over.</summary>
     public bool IsDirty { get; set; }
 

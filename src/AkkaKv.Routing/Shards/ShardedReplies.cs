@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Shards;
@@ -6,10 +7,14 @@ namespace AkkaKv.Routing.Shards;
 /// <param name="session">The client.</param>
 internal sealed class ShardedReplies(ShardedSession session)
 {
+    /// <summary>So much is worth a packet of its own.</summary>
+    private const int GatheredMax = 8 * 1024;
+
     private readonly Queue<PendingAnswer> _order = new();
     private readonly Stack<PendingAnswer> _unused = new();
     private readonly OutputBuffer _messages = new();
     private bool _isPartSent;
+    private bool _isDue;
 
     /// <summary>What can be sent now.</summary>
     public OutputBuffer ToClient { get; } = new();
@@ -32,14 +37,29 @@ internal sealed class ShardedReplies(ShardedSession session)
         return answer;
     }
 
+    /// <summary>
+    /// Sends the client what is there, unless the rest of its pipeline is about to come. A single server answers a pipeline in one piece; a piece for each shard would cost both sides
+    /// as many system calls.
+    /// </summary>
+    public void Send(IShardEffects effects)
+    {
+        if (ToClient.IsEmpty || (!_isDue && ToClient.Length < GatheredMax && _order.TryPeek(out var next) && next.ComesSoonFrom is { IsPrompt: true }))
+            return;
+        _isDue = false;
+        effects.SendToClient(ToClient);
+    }
+
     /// <summary>The client gets no more replies.</summary>
     public void Clear() => _order.Clear();
 
     /// <summary>Bytes of a shard for the client: whole replies and messages, and perhaps the beginning of another one.</summary>
     public void Take(ShardLane lane, OutputBuffer bytes)
     {
-        long taken = 0;
-        foreach (var (at, isMessage) in lane.Ends)
+        var ends = CollectionsMarshal.AsSpan(lane.Ends);
+        long taken = TakeShortReplies(lane, bytes.First.Span, ref ends);
+        bytes.Consume(taken);
+        WriteInOrder();
+        foreach (var (at, isMessage) in ends)
         {
             if (isMessage)
                 TakeMessage(lane, bytes, at - taken, isWhole: true);
@@ -57,6 +77,22 @@ internal sealed class ShardedReplies(ShardedSession session)
             TakeReply(lane, bytes, bytes.Length, isWhole: false);
     }
 
+    /// <summary>Most replies are short, no errors, and passed on as they are. Takes those at the beginning, and returns their length.</summary>
+    private static int TakeShortReplies(ShardLane lane, ReadOnlySpan<byte> bytes, ref Span<ReplyEnd> ends)
+    {
+        var taken = 0;
+        while (!lane.IsInReply && ends is [(var at, false), ..] && at > taken && at <= Math.Min(bytes.Length, taken + PendingAnswer.ShortMax) && bytes[taken] != '-'
+            && lane.Awaited.TryPeek(out var awaited) && awaited is { Sent: null, Answer.IsPlain: true })
+        {
+            lane.Awaited.Dequeue();
+            awaited.Answer.EndShort(bytes[taken..(int)at]);
+            taken = (int)at;
+            ends = ends[1..];
+        }
+
+        return taken;
+    }
+
     private void TakeReply(ShardLane lane, OutputBuffer bytes, long length, bool isWhole)
     {
         if (!lane.Awaited.TryPeek(out var awaited))
@@ -69,7 +105,9 @@ internal sealed class ShardedReplies(ShardedSession session)
         }
 
         var (answer, part, sent) = awaited;
-        if (sent is not null && isWhole && MovedRequests.IsRedirection(bytes))
+        var isBeginning = !lane.IsInReply;
+        lane.IsInReply = !isWhole;
+        if (isBeginning && isWhole && MovedRequests.IsRedirection(bytes))
         {
             bytes.Consume(length);
             lane.Awaited.Dequeue();
@@ -123,6 +161,7 @@ internal sealed class ShardedReplies(ShardedSession session)
         if (kind == ShardMessageKind.Confirmation)
             IsListening = !message.First.Span.EndsWith(":0\r\n"u8);
         message.MoveTo(_isPartSent ? _messages : ToClient);
+        _isDue = true;
     }
 
     /// <summary>The answers whose turn it is, and the beginning of the next one.</summary>
@@ -140,9 +179,11 @@ internal sealed class ShardedReplies(ShardedSession session)
 
             if (!answer.IsComplete)
                 return;
+            ToClient.Write(answer.Short);
             _isPartSent = false;
             _order.Dequeue();
             _unused.Push(answer);
+            _isDue |= !_order.TryPeek(out var next) || next.ComesSoonFrom is null;
             if (!_messages.IsEmpty)
                 _messages.MoveTo(ToClient);
             if (Awaited == answer)

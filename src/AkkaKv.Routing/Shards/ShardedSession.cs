@@ -100,7 +100,7 @@ public sealed class ShardedSession
         {
             if (WebRequest.Begins(_batch[i][0]))
                 EndClient();
-            else if (_held.Count > 0 || !TrySend(_batch[i]))
+            else if (_held.Count > 0 || !TrySend(_batch[i], isPipelined: i > 0))
                 Hold(_batch[i]);
         }
 
@@ -136,6 +136,7 @@ public sealed class ShardedSession
     public void SharedInput(int shard, ReadOnlySpan<byte> bytes, long now)
     {
         _now = now;
+        _lanes[shard]?.IsLate = false;
         _lanes[shard]?.Session.SharedInput(bytes, now);
         Settle();
     }
@@ -144,6 +145,7 @@ public sealed class ShardedSession
     public void HeldUp(int shard, long now)
     {
         _now = now;
+        _lanes[shard]?.IsLate = true;
         _lanes[shard]?.Session.HeldUp(now);
         Settle();
     }
@@ -272,7 +274,7 @@ public sealed class ShardedSession
     }
 
     /// <summary>Sends a request to where it belongs. False: it has to wait, and so has everything behind it.</summary>
-    private bool TrySend(in Arguments request)
+    private bool TrySend(in Arguments request, bool isPipelined = false)
     {
         if (_replies.Awaited is not null || _map() is not { } map || Moved.Precede(map))
             return false;
@@ -289,7 +291,9 @@ public sealed class ShardedSession
         _keys.Clear();
         var spread = _places.Find(request, _keys);
         var slot = SlotOf(request, out var isCrossing);
-        if (kind is RequestKind.Watch or RequestKind.Unwatch or RequestKind.Multi or RequestKind.Execute or RequestKind.Discard)
+        if (spread.Use != SharedUse.None && slot >= 0 && !isCrossing && !_transaction.IsBegun)
+            SendPlain(ShardOf(slot), request, spread.Use, isPipelined);
+        else if (kind is RequestKind.Watch or RequestKind.Unwatch or RequestKind.Multi or RequestKind.Execute or RequestKind.Discard)
             _transaction.Control(kind, request, slot, isCrossing);
         else if (kind is RequestKind.ShardSubscribe or RequestKind.ShardUnsubscribe)
             SubscribeToShard(request, slot, isCrossing);
@@ -306,6 +310,13 @@ public sealed class ShardedSession
         else
             _several.Send(spread, request, _keys, map, slot, isCrossing);
         return true;
+    }
+
+    private void SendPlain(int shard, in Arguments request, SharedUse use, bool isPipelined)
+    {
+        var answer = Expect();
+        answer.ComesSoonFrom = isPipelined ? LaneOf(shard) : null;
+        Send(shard, request, answer, part: 0, use);
     }
 
     /// <summary>Clients are spread over the shards that have slots.</summary>
@@ -408,7 +419,7 @@ public sealed class ShardedSession
     }
 
     /// <summary>A shard has not executed a request, because its slots are another one's by now.</summary>
-    internal void OnMoved(int from, SentRequest sent, PendingAnswer answer, int part) => Moved.Redirect(from, sent, answer, part, _now);
+    internal void OnMoved(int from, SentRequest? sent, PendingAnswer answer, int part) => Moved.Redirect(from, sent, answer, part, _now);
 
     /// <summary>The shard that has the first key of some requests.</summary>
     internal int ShardOfKeys(IReadOnlyList<OwnedArguments> requests)
@@ -534,8 +545,7 @@ public sealed class ShardedSession
         while (Moved.Send(_now) || Channels.Send() || SendHeld());
         _isAtWork = false;
 
-        if (!_replies.ToClient.IsEmpty)
-            _effects.SendToClient(_replies.ToClient);
+        _replies.Send(_effects);
         if (_isClosing && _replies.AreAllSent)
             _effects.CloseClient();
     }

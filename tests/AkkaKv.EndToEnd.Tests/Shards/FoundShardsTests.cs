@@ -9,6 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 public sealed class FoundShardsTests : IDisposable
 {
     private const int Router = 0;
+    private const int RouterHttp = 1;
     private const int Sentinel = 10;
     private const int Data = 20;
     private const int RemotingOffset = 30;
@@ -54,6 +55,8 @@ public sealed class FoundShardsTests : IDisposable
             Assert.Equal(0, await _processes[Data + number].EndAsync(Patience));
         Assert.Equal(KeySlotCount, await SlotsOfAsync(1, 2, 3));
         await Eventually.TrueAsync("nobody speaks of the shard that is gone", async () => (await NodesAsync()).Count == 3, Patience);
+        using var http = new HttpClient();
+        Assert.True((await http.GetAsync(new Uri($"http://127.0.0.1:{_basePort + RouterHttp}/health/ready"))).IsSuccessStatusCode);
         await counting.AssertNothingLostAsync();
     }
 
@@ -127,7 +130,7 @@ public sealed class FoundShardsTests : IDisposable
     {
         for (int number = 1; number <= 3; number++)
             Start(Sentinel + number, "roles=sentinel", $"name=s{number}", $"sentinel.port={_basePort + Sentinel + number}");
-        Start(Router, "roles=gateway", "name=router", $"router.port={_basePort}");
+        Start(Router, "roles=gateway", "name=router", $"router.port={_basePort}", $"http.port={_basePort + RouterHttp}");
     }
 
     private void StartData(params int[] numbers)

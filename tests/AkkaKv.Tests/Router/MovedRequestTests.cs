@@ -31,6 +31,26 @@ public sealed class MovedRequestTests
     }
 
     [Fact]
+    public void A_router_that_has_not_heard_of_a_move_sends_its_client_to_no_node()
+    {
+        _sides.Learn(SlotMap.Even(["a", "b", "c"]));
+        _sides.Send("INCR hello", "GET b");
+        _sides.Connect(0);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n$1\r\n1\r\n");
+        Assert.Equal("-TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed\r\n$1\r\n1\r\n", _sides.ToClient());
+    }
+
+    [Fact]
+    public void The_end_of_a_value_is_not_taken_for_a_redirection()
+    {
+        _sides.Send("GET hello");
+        _sides.Connect(0);
+        _sides.Reply(0, "$12\r\nab");
+        _sides.Reply(0, "-MOVED 866\r\n");
+        Assert.Equal("$12\r\nab-MOVED 866\r\n", _sides.ToClient());
+    }
+
+    [Fact]
     public void Nothing_overtakes_what_is_still_to_be_sent_again()
     {
         _sides.Send("SET hello 1");

@@ -276,7 +276,7 @@ public sealed class RouterSessionTests
     }
 
     [Fact]
-    public void A_node_that_goes_on_refusing_is_believed()
+    public void A_node_that_refuses_for_as_long_as_requests_wait_for_a_master_is_believed()
     {
         _sides.Connect();
         _sides.FromClient(Request("SET", "a", "1"));
@@ -287,8 +287,23 @@ public sealed class RouterSessionTests
         _sides.Connect();
         _sides.Now = RouterLimits.Default.HandoverTimeoutMs;
         _sides.FromUpstream(ReadOnly);
+        Assert.Equal("", _sides.ToClient());
 
+        _sides.Now = RouterLimits.Default.ParkTimeoutMs;
+        _sides.Session.Tick(_sides.Now);
+        _sides.Session.UpstreamLost();
+        _sides.Connect();
+        _sides.FromUpstream(ReadOnly);
         Assert.Equal(ReadOnly, _sides.ToClient());
+    }
+
+    [Fact]
+    public void A_script_that_returns_the_code_of_a_refusal_is_not_run_again()
+    {
+        _sides.Connect();
+        _sides.FromClient(Request("FCALL", "charge", "1", "account"));
+        _sides.FromUpstream("-READONLY the account is frozen\r\n");
+        Assert.Equal("-READONLY the account is frozen\r\n", _sides.ToClient());
     }
 
     [Fact]

@@ -260,12 +260,14 @@ public sealed class SharedConnectionTests
         for (var i = 0; i < 500; i++)
             wire.Exchange();
         Assert.True(wire.Shared > 0);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1_000; i++)
-            wire.Exchange();
 
-        // Pools may grow now and then; a request that allocated would show 16,000 times.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+        // Other tests empty the pool of segments now and then; a request that allocated would show in every round.
+        Assert.Equal(0, Enumerable.Range(0, 1_000).Min(_ =>
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            wire.Exchange();
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }));
     }
 
     [Fact]
