@@ -324,14 +324,15 @@ public sealed class MasterMonitor
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
-            WatchedMaster when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
+            // Replicas of a master in the cluster announce themselves.
+            WatchedMaster { TellsItsState: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             _ => timings.InfoPeriodMs,
         };
     }
 
     private long ComputeDeadline()
     {
-        var isBusy = Failover.IsRunning || (State.Master.IsObjectivelyDown && State.Now - State.Master.ObjectivelyDownSince < BusyAfterDeathMs);
+        var isBusy = Failover.IsRunning || (State.Master.IsObjectivelyDown && State.Replicas.Count > 0 && State.Now - State.Master.ObjectivelyDownSince < BusyAfterDeathMs);
         var next = State.Now + (isBusy ? BusyStepMs : IdleStepMs);
         foreach (var instance in State.Instances)
             next = Math.Min(next, instance.Link.NextDeadline(InfoPeriodOf(instance)));

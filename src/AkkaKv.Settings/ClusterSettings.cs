@@ -42,6 +42,9 @@ public sealed record ClusterSettings
     /// <summary>Where a data node keeps the cluster that <c>redis-cli --cluster create</c> has put it into; empty: its cluster is declared.</summary>
     public required string ConfigFile { get; init; }
 
+    /// <summary>How often a data node looks whether it has to tell the sentinels that it is too busy for PING.</summary>
+    public required TimeSpan PulseInterval { get; init; }
+
     /// <summary>True when this process joins a cluster.</summary>
     public bool Enabled => Port != 0;
 
@@ -59,6 +62,7 @@ public sealed record ClusterSettings
             Secret = reader.Text($"{At}.secret"),
             Tls = reader.Switch($"{At}.tls"),
             ConfigFile = reader.Text($"{At}.config-file"),
+            PulseInterval = reader.Duration($"{At}.pulse-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
         };
         // An actor system's name is part of every address of it; Akka allows no more than this in it.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))

@@ -13,6 +13,7 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>Nothing was heard yet.</summary>
     public static readonly ClusterView Unknown = new(null, []);
 
+    private readonly Dictionary<string, Shard> _byName = shards.ToDictionary(shard => shard.Name, StringComparer.Ordinal);
     private long? _digest;
 
     /// <summary>The newest slot map that it has heard of; null: none yet.</summary>
@@ -22,39 +23,32 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public IReadOnlyList<Shard> Shards => shards;
 
     /// <summary>Whether the nodes of all shards that have slots are known: clients are told everything or nothing.</summary>
-    public bool IsComplete { get; } = map is { } known && !known.Shards.Where((name, index) => known.HasSlots(index) && !shards.Any(shard => shard.Name == name)).Any();
+    public bool IsComplete { get; } = map is { } known && !known.Shards.Where((_, index) => known.HasSlots(index)).Except(shards.Select(shard => shard.Name)).Any();
 
     /// <summary>The same for two nodes that know the same, in 64 bits: so that nobody has to be told what he knows.</summary>
     public long Digest => _digest ??= ComputeDigest();
 
     /// <summary>A shard by its name; null: nothing was heard of it.</summary>
-    public Shard? Find(string name)
-    {
-        foreach (var shard in shards)
-        {
-            if (shard.Name == name)
-                return shard;
-        }
-
-        return null;
-    }
+    public Shard? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>The same with this map, if it is newer.</summary>
     public ClusterView With(SlotMap next) => next.Version <= (map?.Version ?? 0) ? this : new ClusterView(next, shards);
 
     /// <summary>The same with this shard, unless a newer failover of it is known.</summary>
-    public ClusterView With(Shard shard)
+    public ClusterView With(Shard shard) => With([shard]);
+
+    /// <summary>The same with these shards, but for those of which a newer failover is known.</summary>
+    public ClusterView With(IEnumerable<Shard> told)
     {
-        var known = Find(shard.Name);
-        return known is not null && (known.Epoch > shard.Epoch || known.Equals(shard))
-            ? this
-            : new ClusterView(map, [.. shards.Where(other => other.Name != shard.Name).Append(shard).OrderBy(other => other.Name, StringComparer.Ordinal)]);
+        var news = told.Where(shard => Find(shard.Name) is not { } known || (known.Epoch <= shard.Epoch && !known.Equals(shard))).ToList();
+        return news.Count == 0 ? this : new ClusterView(map, [.. news.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
     }
 
     /// <summary>The same with these shards alone, and others that have slots: who has none and is not named any more is gone.</summary>
     public ClusterView Only(IReadOnlyList<Shard> named)
     {
-        var left = shards.Where(shard => named.Any(other => other.Name == shard.Name) || map is null || map.RangesOf(shard.Name).Count > 0).ToList();
+        var names = named.Select(shard => shard.Name).ToHashSet(StringComparer.Ordinal);
+        var left = shards.Where(shard => names.Contains(shard.Name) || map is null || map.RangesOf(shard.Name).Count > 0).ToList();
         return left.Count == shards.Count ? this : new ClusterView(map, left);
     }
 

@@ -29,10 +29,11 @@ public static class SlotBalance
             return null;
         if (loads.FirstOrDefault(load => load.Leaves && SlotsOf(map, load) > 0) is { } leaving)
             return PlanLeaving(map, leaving, staying);
-        var hasLoad = loads.Sum(load => load.Bytes) >= BytesMin || loads.Sum(load => load.CommandsPerSecond) >= CommandsPerSecondMin;
+        var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond));
+        var hasLoad = all.Bytes >= BytesMin || all.CommandsPerSecond >= CommandsPerSecondMin;
         if (staying.Exists(load => newcomers.Contains(load.ShardName)))
-            return PlanEven([.. staying.Select(load => (load, LoadOf(load, map, loads, withSlots: true)))], newcomers);
-        return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => (load, LoadOf(load, map, loads, withSlots: false)))], newcomers) : null;
+            return PlanEven([.. staying.Select(load => (load, LoadOf(load, map, all, withSlots: true)))], newcomers);
+        return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => (load, LoadOf(load, map, all, withSlots: false)))], newcomers) : null;
     }
 
     /// <summary>Whether a newcomer has had its share.</summary>
@@ -65,15 +66,15 @@ public static class SlotBalance
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);
 
     /// <summary>How much of all that the cluster has and does is a shard's, from 0 to 1.</summary>
-    private static double LoadOf(ShardLoad load, SlotMap map, IReadOnlyList<ShardLoad> loads, bool withSlots)
+    private static double LoadOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
         var shares = new List<double>();
         if (withSlots)
             shares.Add((double)SlotsOf(map, load) / KeySlot.Count);
-        if (loads.Sum(one => one.Bytes) is var bytes && bytes >= BytesMin)
-            shares.Add((double)load.Bytes / bytes);
-        if (loads.Sum(one => one.CommandsPerSecond) is var commands && commands >= CommandsPerSecondMin)
-            shares.Add((double)load.CommandsPerSecond / commands);
+        if (all.Bytes >= BytesMin)
+            shares.Add((double)load.Bytes / all.Bytes);
+        if (all.CommandsPerSecond >= CommandsPerSecondMin)
+            shares.Add((double)load.CommandsPerSecond / all.CommandsPerSecond);
         return shares.Average();
     }
 }

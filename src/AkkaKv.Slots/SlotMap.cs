@@ -19,6 +19,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     private readonly long[] _since;
 
     private bool[]? _hasSlots;
+    private Dictionary<string, int>? _places;
 
     /// <summary>Found when they are asked for: a map never changes.</summary>
     private IReadOnlyList<SlotRange>?[]? _ranges;
@@ -112,16 +113,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public int IndexOfOwner(int slot) => _owners[slot] == Nobody ? -1 : _owners[slot];
 
     /// <summary>The place of a shard in <see cref="Shards"/>; -1: it is none of them.</summary>
-    public int IndexOf(string shard)
-    {
-        for (var index = 0; index < Shards.Count; index++)
-        {
-            if (Shards[index] == shard)
-                return index;
-        }
-
-        return -1;
-    }
+    public int IndexOf(string shard) => (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
 
     /// <summary>The shard that has a slot; null: none has.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
@@ -247,9 +239,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var found = new List<T>();
         for (var slot = 0; index >= 0 && slot < _owners.Length; slot++)
         {
-            if (_owners[slot] != index)
-                continue;
-            var first = slot;
+            var distance = _owners.AsSpan(slot).IndexOf((ushort)index);
+            if (distance < 0)
+                break;
+            var first = slot += distance;
             while (slot + 1 < _owners.Length && _owners[slot + 1] == index && belongsTogether(first, slot + 1))
                 slot++;
             found.Add(make(first, slot));

@@ -17,6 +17,36 @@ public readonly record struct SlotRange(int First, int Last)
         return new SlotRange(first, parts.Length == 1 ? first : int.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture));
     }
 
+    /// <summary>Reads what a user has typed; false unless these are slots, the smaller one first.</summary>
+    public static bool TryParse(string text, out SlotRange range)
+    {
+        try
+        {
+            range = Parse(text);
+            return range.First <= range.Last && range.Last < KeySlot.Count;
+        }
+        catch (Exception e) when (e is FormatException or OverflowException)
+        {
+            range = default;
+            return false;
+        }
+    }
+
+    /// <summary>The same slots in ascending order, with as few ranges as there can be.</summary>
+    public static List<SlotRange> Join(IEnumerable<SlotRange> ranges)
+    {
+        var joined = new List<SlotRange>();
+        foreach (var range in ranges.OrderBy(range => range.First))
+        {
+            if (joined.Count > 0 && joined[^1].Last + 1 >= range.First)
+                joined[^1] = joined[^1] with { Last = Math.Max(joined[^1].Last, range.Last) };
+            else
+                joined.Add(range);
+        }
+
+        return joined;
+    }
+
     /// <summary>As Redis writes it: <c>0-5460</c>, or <c>7</c> for a single one.</summary>
     public override string ToString() => First == Last
         ? First.ToString(CultureInfo.InvariantCulture)

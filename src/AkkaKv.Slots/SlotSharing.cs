@@ -40,7 +40,7 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
         var known = KnownLoads(view, now);
 
         // A shard that the map has never named is new.
-        _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => !map.Shards.Contains(name)));
+        _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => map.IndexOf(name) < 0));
         _withoutShare.RemoveWhere(name => SlotBalance.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
@@ -87,7 +87,7 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
 
     /// <summary>Who does not know everybody knows nothing about the average.</summary>
     private ShareToMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>
-        view.Shards.Any(shard => isWatched(shard.Name) && !known.Exists(one => one.ShardName == shard.Name))
+        view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched)
             ? null
             : SlotBalance.Plan(map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Actors.Cluster;
 /// <summary>What the nodes of a cluster tell each other. A closed set: <see cref="NodeMessageSerializer"/> knows each by name.</summary>
 public abstract record NodeMessage;
 
-/// <summary>Who a node is; told to every member that is seen, and answered by the member's own.</summary>
+/// <summary>Who a node is; told to the sentinels when they are seen, and ever again.</summary>
 /// <param name="Roles">The node's roles: <c>data</c>, <c>sentinel</c>, <c>gateway</c>.</param>
 /// <param name="Host">The address that clients and other nodes reach its RESP port under.</param>
 /// <param name="Port">The RESP port: of the data node, the sentinel or the router.</param>

@@ -39,6 +39,9 @@ internal static class ActorSystemConfiguration
         // The first seed node founds a cluster if nobody answers so soon; the others only ask again.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
+        // Of these there may be hundreds. While news spread Akka.Cluster gossips faster by itself, and the sentinels always do.
+        if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
+            text.AppendLine("akka.cluster.gossip-interval = 1s");
         return ConfigurationFactory.ParseString(text.ToString()).WithFallback(defaults);
     }
 

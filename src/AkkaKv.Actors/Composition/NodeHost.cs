@@ -295,7 +295,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
         }
 
         if (settings.Cluster.Enabled && settings.Has(RoleSet.Data))
-            system.ActorOf(PulseActor.Props(settings.Gateway, keyspace), "pulse");
+            system.ActorOf(PulseActor.Props(settings, keyspace), "pulse");
 
         Volatile.Write(ref _inspector, new NodeInspector(keyspace, sentinel, router));
 

@@ -21,10 +21,10 @@ public sealed class InlineDispatcher : MessageDispatcher
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
     [ThreadStatic]
-    private static Trampoline? _trampoline;
-
-    [ThreadStatic]
     private static bool _isSpared;
+
+    /// <summary>Each dispatcher has its own: a mailbox of remoting must not wait in a thread's queue until the keyspace has ended a long command.</summary>
+    private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
@@ -44,7 +44,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         if (_isSpared)
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         else
-            (_trampoline ??= new Trampoline()).Run(run);
+            _trampoline.Value!.Run(run);
     }
 
     /// <inheritdoc/>

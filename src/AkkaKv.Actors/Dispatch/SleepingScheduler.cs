@@ -17,7 +17,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private readonly PriorityQueue<Entry, long> _entries = new();
     // The processes of one machine share its clock; they need not all wake in the same moment.
-    private readonly long _offset = Random.Shared.NextInt64(Beat);
+    private readonly long _offset = Random.Shared.NextInt64(TimeSpan.TicksPerSecond);
     private readonly object _lock = new();
     private readonly Thread _thread;
     private int _entriesAfterPurge = 64;
@@ -79,11 +79,19 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         {
             if (_stopped) throw new SchedulerException("The scheduler has been shut down.");
             long dueTicks = Monotonic().Ticks + delay.Ticks;
-            Enqueue(entry, interval is { Ticks: > 0 } repeated && repeated.Ticks % Beat == 0 ? OnBeat(dueTicks) : dueTicks);
+            Enqueue(entry, interval is { Ticks: > 0 } repeated && repeated.Ticks % Beat == 0 ? OnBeat(dueTicks, Beat) : dueTicks);
         }
     }
 
-    private long OnBeat(long dueTicks) => (((dueTicks - _offset + Beat - 1) / Beat) * Beat) + _offset;
+    private long OnBeat(long dueTicks, long beat) => (((dueTicks + _offset + beat - 1) / beat) * beat) - _offset;
+
+    /// <summary>
+    /// Counts from when it was due, so that the rate does not drift. What repeats once or several times a second gets into step with all else that does, by one interval that is up to
+    /// half longer or shorter.
+    /// </summary>
+    private long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
+        ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
+        : Math.Max(dueTicks + interval, Monotonic().Ticks);
 
     private void Enqueue(Entry entry, long dueTicks)
     {
@@ -121,8 +129,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
                 {
                     due = next;
                     _entries.Dequeue();
-                    // The next time counts from when this one was due, so that the rate does not drift.
-                    if (due.Interval is { } interval && !due.IsCanceled) Enqueue(due, Math.Max(dueTicks + interval.Ticks, Monotonic().Ticks));
+                    if (due.Interval is { } interval && !due.IsCanceled) Enqueue(due, NextDue(dueTicks, interval.Ticks));
                 }
             }
             if (due is null || due.IsCanceled) continue;

@@ -63,28 +63,13 @@ internal sealed class SlotMover
         foreach (var (slots, shardName) in wanted)
         {
             if (joinsWaiting && _waiting.FindIndex(move => move.To == shardName) is var index and >= 0)
-                _waiting[index] = _waiting[index] with { Slots = Join(_waiting[index].Slots, slots) };
+                _waiting[index] = _waiting[index] with { Slots = SlotRange.Join([.. _waiting[index].Slots, .. slots]) };
             else
                 _waiting.Add(new SlotMove(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)), Cluster.ShardName, shardName, slots));
         }
 
         BeginNext();
         return null;
-    }
-
-    /// <summary>Both, in ascending order, with as few ranges as there can be.</summary>
-    private static List<SlotRange> Join(IReadOnlyList<SlotRange> some, IReadOnlyList<SlotRange> more)
-    {
-        var joined = new List<SlotRange>();
-        foreach (var range in some.Concat(more).OrderBy(range => range.First))
-        {
-            if (joined.Count > 0 && joined[^1].Last + 1 == range.First)
-                joined[^1] = joined[^1] with { Last = range.Last };
-            else
-                joined.Add(range);
-        }
-
-        return joined;
     }
 
     /// <summary>Asks this node's master for its role.</summary>

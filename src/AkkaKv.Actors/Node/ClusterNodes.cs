@@ -14,9 +14,6 @@ internal sealed class ClusterNodes
     /// <summary>Where those with a role are.</summary>
     public IEnumerable<Address> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
 
-    /// <summary>Where those are that do not have a role.</summary>
-    public IEnumerable<Address> WithoutRole(string role) => _nodes.Where(node => !node.Value.Roles.Contains(role)).Select(node => node.Key);
-
     /// <summary>A node is in the cluster; false if that was known.</summary>
     public bool Add(UniqueAddress node, IEnumerable<string> roles)
     {

@@ -12,7 +12,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Actors.Node;
 
 /// <summary>
-/// <c>/user/node</c>: this node's voice in the cluster. Membership gossip tells it who is there; it tells every member who
+/// <c>/user/node</c>: this node's voice in the cluster. Membership gossip tells it who is there; it tells the sentinels who
 /// this node is, hands what others say to the actors of this node's roles, and carries their words to the others.
 /// </summary>
 /// <remarks>
@@ -37,7 +37,6 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private ClusterView _shards = ClusterView.Unknown;
     private DataNodeStatus? _status;
     private bool _isLeaving;
-    private int _repeats;
 
     /// <summary>Creates the node's voice; a role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
     /// <param name="self">Who this node is.</param>
@@ -93,6 +92,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
         if (e is ClusterEvent.MemberRemoved)
         {
+            _shardsOfMembers.Remove(address);
+
             // Who leaves sees all others go.
             if (_members.Remove(e.Member.UniqueAddress) && !_isLeaving)
                 _log.Info("Node {0} has left the cluster", address);
@@ -101,8 +102,13 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (e.Member.Status is MemberStatus.Down or MemberStatus.Exiting || !_members.Add(e.Member.UniqueAddress, e.Member.Roles))
             return;
         _log.Info("Node {0} with roles {1} is in the cluster", address, string.Join(", ", e.Member.Roles));
+
+        // The one before it at this address may have had another place.
+        _shardsOfMembers.Remove(address);
+        if (!e.Member.Roles.Contains(RoleNames.Sentinel))
+            return;
         Tell(address, Announcement);
-        if (_status is not null && e.Member.Roles.Contains(RoleNames.Sentinel))
+        if (_status is not null)
             Tell(address, _status);
     }
 
@@ -119,9 +125,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <summary>A sentinel of this node tells everybody, another one this node.</summary>
     private void OnShards(ShardsTold told)
     {
-        var view = told.Map is { } map ? _shards.With(map) : _shards;
-        foreach (var shard in told.Shards)
-            view = view.With(shard);
+        var view = (told.Map is { } map ? _shards.With(map) : _shards).With(told.Shards);
         if (told.IsWhole)
             view = view.Only(told.Shards);
         if (view != _shards)
@@ -133,8 +137,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         if (!IsLocal(Sender))
             return;
-        TellRole(RoleNames.Data, told);
         TellRole(RoleNames.Gateway, told);
+        TellRole(RoleNames.Data, told);
     }
 
     /// <summary>One sentinel at a time gets it: several would only hinder each other.</summary>
@@ -164,12 +168,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             TellRole(RoleNames.Sentinel, load);
     }
 
-    /// <summary>The data nodes know by themselves which of them is meant.</summary>
+    /// <summary>The shard's nodes know by themselves which of them is meant.</summary>
     private void OnShareAsked(ShareAsked asked)
     {
         _keyspace.Tell(asked, Sender);
         if (IsLocal(Sender))
-            TellRole(RoleNames.Data, asked);
+            TellShard(asked.Share.From, asked);
     }
 
     /// <summary>What was published here goes to the nodes that do not have it yet; what was published there to the listeners here.</summary>
@@ -177,7 +181,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         if (!IsLocal(Sender))
         {
-            _keyspace.Tell(message, Self);
+            // What is published at this node's own master comes with its stream. The master learns by the answer that it need not tell this node.
+            if (!message.AtReplica && message.ShardName == _self.MasterName)
+                Sender.Tell(Announcement, Self);
+            else
+                _keyspace.Tell(message, Self);
             return;
         }
 
@@ -206,8 +214,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _router.Tell(change, Sender);
         if (!IsLocal(Sender))
             return;
-        TellRole(RoleNames.Data, change);
         TellRole(RoleNames.Gateway, change);
+        TellShard(change.MasterName, change);
     }
 
     private void OnMasterLeaves(MasterLeaves leaves)
@@ -230,7 +238,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             Addresses.AreSameHost(change.Host, _self.Host, NamePatience).PipeTo(_keyspace, Self, same => new MasterHeard(change, same));
     }
 
-    /// <summary>The sentinels see by it that the node is there. Others have been told when they met it; should that have been lost, their turn comes: in a large cluster all of them every time would be too much.</summary>
+    /// <summary>The sentinels see by it that the node is there. Nobody else is told: in a large cluster that would be too much.</summary>
     private void OnRepeat()
     {
         var announcement = Announcement;
@@ -239,9 +247,6 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         // That of this process has to know where its data node belongs, too.
         if (_self.Knows is not null && !_keyspace.IsNobody())
             _sentinel.Tell(announcement, Self);
-        var others = _members.WithoutRole(RoleNames.Sentinel).ToList();
-        if (others.Count > 0)
-            Tell(others[_repeats++ % others.Count], announcement);
     }
 
     private void OnAskSentinels()
@@ -262,6 +267,16 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         foreach (var address in _members.With(role))
             Tell(address, message);
+    }
+
+    /// <summary>Tells the data nodes, but for those that are known to belong to another shard.</summary>
+    private void TellShard(string shardName, NodeMessage message)
+    {
+        foreach (var address in _members.With(RoleNames.Data))
+        {
+            if (_shardsOfMembers.GetValueOrDefault(address, shardName) == shardName)
+                Tell(address, message);
+        }
     }
 
     private void Tell(Address address, NodeMessage message) =>

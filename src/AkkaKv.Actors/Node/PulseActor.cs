@@ -12,54 +12,54 @@ namespace AkkaKv.Actors.Node;
 /// <c>/user/pulse</c>: answers for a data node's life while its keyspace, or the thread that serves its sockets, is too busy to answer PING. It tells the sentinels directly, and says nothing
 /// while all is well.
 /// </summary>
-internal sealed class PulseActor : HandlerActor, IWithTimers
+internal sealed class PulseActor : HandlerActor
 {
-    /// <summary>Several times within the shortest down-after that anybody sets.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
-
     /// <summary>What takes less is over before a sentinel misses anything.</summary>
     private const long WorthSayingMs = 100;
 
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly KeyspaceProbe _probe;
     private readonly GatewaySettings _gateway;
+    private readonly TimeSpan _interval;
+    private ICancelable? _looking;
 
-    public PulseActor(GatewaySettings gateway, IActorRef keyspace)
+    public PulseActor(NodeSettings settings, IActorRef keyspace)
     {
-        _gateway = gateway;
+        (_gateway, _interval) = (settings.Gateway, settings.Cluster.PulseInterval);
         _probe = new KeyspaceProbe(keyspace);
         Receive<ClusterEvent.IMemberEvent>(e => _sentinels.Observe(e));
-        Receive<Look>(_ => OnLook());
+        Receive<KeyspaceAtWork>(TellSentinels);
     }
 
-    /// <inheritdoc/>
-    public ITimerScheduler Timers { get; set; } = null!;
-
     /// <summary>How to make one.</summary>
-    public static Props Props(GatewaySettings gateway, IActorRef keyspace) => Akka.Actor.Props.Create(() => new PulseActor(gateway, keyspace));
+    public static Props Props(NodeSettings settings, IActorRef keyspace) => Akka.Actor.Props.Create(() => new PulseActor(settings, keyspace));
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
         _sentinels.Subscribe();
-        Timers.StartPeriodicTimer(nameof(Look), Look.Instance, LookInterval);
+        var self = Self;
+        _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(_interval, _interval, () => Look(self));
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _sentinels.Unsubscribe();
-
-    private void OnLook()
+    protected override void PostStop()
     {
-        var forMs = Math.Max(_probe.Look(Environment.TickCount64), EpollLoop.LongestRoundMs);
-        if (forMs < WorthSayingMs)
-            return;
-        var word = new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs);
-        foreach (var sentinel in _sentinels)
-            sentinel.Tell(word, Self);
+        _looking?.Cancel();
+        _sentinels.Unsubscribe();
     }
 
-    private sealed class Look
+    /// <summary>On the scheduler's thread: while all is well nobody is woken to see that.</summary>
+    private void Look(IActorRef self)
     {
-        public static readonly Look Instance = new();
+        var forMs = Math.Max(_probe.Look(Environment.TickCount64), EpollLoop.LongestRoundMs);
+        if (forMs >= WorthSayingMs)
+            self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
+    }
+
+    private void TellSentinels(KeyspaceAtWork word)
+    {
+        foreach (var sentinel in _sentinels)
+            sentinel.Tell(word, Self);
     }
 }

@@ -22,6 +22,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private readonly Stream _stream;
     private readonly int _frameLengthMax;
     private readonly Lock _gate = new();
+    private readonly LinkLiveness _liveness;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private byte[] _unsent = new byte[BufferLengthMin];
     private byte[] _spare = new byte[BufferLengthMin];
@@ -33,10 +34,12 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="remote">The other node's.</param>
     /// <param name="stream">The connection; it is this object's from now on.</param>
     /// <param name="frameLengthMax">The longest frame that is taken.</param>
-    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax)
+    /// <param name="patience">So long the other node may take to show that it has got something.</param>
+    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience)
         : base(local, remote)
     {
         _stream = stream;
+        _liveness = new LinkLiveness(Environment.TickCount64, (long)patience.TotalMilliseconds);
         _frameLengthMax = frameLengthMax;
         _ = ReceiveAsync();
     }
@@ -45,25 +48,7 @@ internal sealed class NodeAssociation : AssociationHandle
     public Task Ended => _ended.Task;
 
     /// <inheritdoc/>
-    public override bool Write(ByteString payload)
-    {
-        lock (_gate)
-        {
-            if (_isClosing || payload.Length > _frameLengthMax || _unsentLength > UnsentMax)
-                return false;
-            var length = _unsentLength + Frames.HeaderLength + payload.Length;
-            if (length > _unsent.Length)
-                Array.Resize(ref _unsent, Math.Max(length, _unsent.Length * 2));
-            BinaryPrimitives.WriteInt32LittleEndian(_unsent.AsSpan(_unsentLength), payload.Length);
-            payload.Span.CopyTo(_unsent.AsSpan(_unsentLength + Frames.HeaderLength));
-            _unsentLength = length;
-            if (_isSending)
-                return true;
-            _isSending = true;
-        }
-        _ = SendAsync();
-        return true;
-    }
+    public override bool Write(ByteString payload) => Write(payload.Span);
 
     /// <summary>Closes the connection when what was written has left.</summary>
     [Obsolete("As in the base class: callers give a reason.")]
@@ -89,6 +74,42 @@ internal sealed class NodeAssociation : AssociationHandle
         lock (_gate)
             _isClosing = true;
         _stream.Dispose();
+    }
+
+    private bool Write(ReadOnlySpan<byte> payload)
+    {
+        bool isAlive;
+        lock (_gate)
+            isAlive = _liveness.Writes(Environment.TickCount64);
+        if (!isAlive)
+            Abort();
+        lock (_gate)
+        {
+            if (_isClosing || payload.Length > _frameLengthMax || _unsentLength > UnsentMax)
+                return false;
+            var length = _unsentLength + Frames.HeaderLength + payload.Length;
+            if (length > _unsent.Length)
+                Array.Resize(ref _unsent, Math.Max(length, _unsent.Length * 2));
+            BinaryPrimitives.WriteInt32LittleEndian(_unsent.AsSpan(_unsentLength), payload.Length);
+            payload.CopyTo(_unsent.AsSpan(_unsentLength + Frames.HeaderLength));
+            _unsentLength = length;
+            if (_isSending)
+                return true;
+            _isSending = true;
+        }
+        _ = SendAsync();
+        return true;
+    }
+
+    /// <summary>Sends a receipt if one is due, for a part of a frame too: a long one may take its time.</summary>
+    private void Acknowledge(ReadOnlySpan<byte> unread)
+    {
+        var isReceipt = unread.Length == Frames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
+        bool isDue;
+        lock (_gate)
+            isDue = _liveness.Hears(isReceipt, Environment.TickCount64);
+        if (isDue)
+            Write(LinkLiveness.Receipt);
     }
 
     private async Task SendAsync()
@@ -135,6 +156,7 @@ internal sealed class NodeAssociation : AssociationHandle
             while (await _stream.ReadAsync(buffer.AsMemory(end)).ConfigureAwait(false) is > 0 and var count)
             {
                 end += count;
+                Acknowledge(buffer.AsSpan(0, end));
                 var start = Deliver(listener, buffer.AsSpan(0, end), out var frameLength);
                 var kept = buffer.AsSpan(start, end - start);
                 if (frameLength > buffer.Length)

@@ -128,7 +128,7 @@ public sealed class NodeTransport : Transport
 
     private NodeAssociation Open(Address remote, Stream stream)
     {
-        var association = new NodeAssociation(_local, remote, stream, (int)MaximumPayloadBytes);
+        var association = new NodeAssociation(_local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout);
         _associations[association] = true;
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;

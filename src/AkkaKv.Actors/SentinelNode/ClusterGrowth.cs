@@ -16,11 +16,12 @@ namespace AkkaKv.Actors.SentinelNode;
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters masters, ClusterPlaces? places, ILoggingAdapter log)
 {
     private readonly Dictionary<(string Host, int Port), string> _newcomers = [];
+    private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.GoesOn(shard, now) != false);
 
     /// <summary>Whether a master is a shard's.</summary>
-    public bool HasShard(string masterName) => _joined.Contains(masterName) || settings.Shards.Any(shard => shard.Name == masterName);
+    public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
     /// <summary>
     /// A node says which shard it belongs to. Returns the masters that are watched already and turn out to be shards' only now, after a restart of this sentinel: those that a node or, among shards that nobody

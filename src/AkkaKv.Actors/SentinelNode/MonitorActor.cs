@@ -29,6 +29,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     private readonly Dictionary<int, InstanceConnection> _links = [];
     private readonly HashSet<int> _connecting = [];
     private readonly Dictionary<InstanceAddress, IActorRef> _masters = [];
+    private long _timerAt = long.MaxValue;
     private long _lastTicket;
     private long _awaitedTicket;
     private long _awaitedSince;
@@ -44,7 +45,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<LeaseMessageArrived>(OnLeaseMessage);
         Receive<SentinelInput>(Step);
         Receive<PeerMessage>(message => Step(new PeerMessageArrived(message)));
-        Receive<Deadline>(_ => Step(TimePassed.Instance));
+        Receive<Deadline>(_ => OnDeadline());
         Receive<LinkReply>(OnReply);
         Receive<LinkEnded>(OnLinkEnded);
         Receive<ConnectEnded>(OnConnectEnded);
@@ -276,13 +277,19 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
             connection.Drop();
     }
 
+    /// <summary>Most steps leave the deadline where it is, or put it off. A timer that comes too early costs one step, which is less than a new one for each.</summary>
     private void ScheduleDeadline()
     {
-        if (_monitor.NextDeadline == long.MaxValue)
-            Timers.Cancel(Deadline.Instance);
-        else
-            Timers.StartSingleTimer(
-                Deadline.Instance, Deadline.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _monitor.NextDeadline - SentinelClock.NowMs)));
+        if (_monitor.NextDeadline >= _timerAt)
+            return;
+        _timerAt = _monitor.NextDeadline;
+        Timers.StartSingleTimer(Deadline.Instance, Deadline.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _timerAt - SentinelClock.NowMs)));
+    }
+
+    private void OnDeadline()
+    {
+        _timerAt = long.MaxValue;
+        Step(TimePassed.Instance);
     }
 
     private static ReplyKind KindOf(RespValue value) => value.Kind switch

@@ -84,9 +84,11 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>
-    /// Sentinels and nodes that are started together come up one after the other. A master that has not answered this sentinel since its own start gets more time than its silence would.
+    /// Sentinels and nodes that are started together come up one after the other. A master that has not answered this sentinel since its own start gets more time than its silence would,
+    /// and while none of its replicas has answered either there is nothing to elect a leader for.
     /// </summary>
-    private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null && monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs;
+    private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null
+        && (monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));
 
     /// <summary>The master answers nobody because of a script, and is told to end it: it will be back in a moment, or cannot be helped.</summary>
     private bool IsScriptBeingKilled() => monitor.Master is { Link.IsInScript: true } master

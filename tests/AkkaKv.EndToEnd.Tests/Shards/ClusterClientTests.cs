@@ -40,6 +40,22 @@ public sealed class ClusterClientTests(SharedShards shared)
         Assert.True(code == 0, output);
     }
 
+    [Fact]
+    public async Task What_is_published_at_a_master_reaches_a_listener_at_each_node_once()
+    {
+        int master = await shared.MasterPortAsync("shard1");
+        foreach (int port in shared.SeedPorts.SelectMany(first => (int[])[first + 1, first]))
+        {
+            using RespConnection listener = await RespConnection.OpenAsync(port);
+            await listener.CallAsync("SUBSCRIBE", $"once:{port}");
+            for (int number = 0; number < 5; number++)
+            {
+                await RespConnection.OnceAsync(master, "PUBLISH", $"once:{port}", $"{number}");
+                Assert.Equal($"{number}", (await listener.ReceiveAsync())[2].Text);
+            }
+        }
+    }
+
     [NodeTheory]
     [InlineData("ioredis")]
     [InlineData("node-redis")]

@@ -20,7 +20,7 @@ public sealed class ClusterNodesTests
         Assert.False(_nodes.Remove(Before));
         Assert.Equal([Place], _nodes.With("sentinel"));
         Assert.True(_nodes.Remove(Now));
-        Assert.Empty(_nodes.WithoutRole("gateway"));
+        Assert.Empty(_nodes.With("sentinel"));
     }
 
     [Fact]

@@ -158,6 +158,16 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_expects_heartbeats_keeps_its_idle_connection_to_one_that_sends_none()
+    {
+        var (older, newer) = (Start("akka.remote.transport-failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 4s }"), Start());
+        newer.Echo("echo");
+        Assert.Equal("hello", await older.At(newer, "echo").Ask<string>("hello", Deadline));
+        older.Sys.EventStream.Subscribe(older.TestActor, typeof(DisassociatedEvent));
+        await older.ExpectNoMsgAsync(TimeSpan.FromSeconds(6));
+    }
+
+    [Fact]
     public void A_port_that_is_taken_is_an_error_that_names_the_reason()
     {
         var first = Start();
