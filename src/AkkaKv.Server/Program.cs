@@ -11,6 +11,7 @@ var root = new RootCommand("AkkaKv, a Redis-compatible, highly available key-val
 root.Add(LocalCommand.Create(root));
 root.Add(NodeCommand.Create());
 root.Add(CheckCommand.Create());
+root.Add(ClusterCommand.Create());
 root.Add(PingCommand.Create());
 root.Add(ImportCommand.Create());
 

@@ -18,12 +18,8 @@ internal static class PingCommand
     {
         var address = new Argument<string>("HOST:PORT") { Description = "A RESP port." };
         var command = new Command("ping", "Send PING to a RESP port; succeeds if it is answered. For health checks.");
-        var caFile = new Option<string?>("--ca-file") { Description = "With TLS: who may have signed the certificate of the port.", HelpName = "file" };
-        var certFile = new Option<string?>("--cert-file") { Description = "The certificate to show.", HelpName = "file" };
-        var keyFile = new Option<string?>("--key-file") { Description = "Its key.", HelpName = "file" };
         command.Add(address);
-        foreach (Option option in (Option[])[caFile, certFile, keyFile])
-            command.Add(option);
+        var files = new TlsOptions(command);
         command.SetAction(async (parsed, cancel) =>
         {
             string text = parsed.GetValue(address)!;
@@ -32,21 +28,7 @@ internal static class PingCommand
                 Console.Error.WriteLine($"expected host:port, found '{text}'");
                 return ExitCodes.WrongConfiguration;
             }
-            var files = new TlsSettings
-            {
-                CaFile = parsed.GetValue(caFile) ?? "",
-                CertFile = parsed.GetValue(certFile) ?? "",
-                KeyFile = parsed.GetValue(keyFile) ?? "",
-            };
-            try
-            {
-                return await PingAsync(target, files.TrustsSomebody ? new TlsContext(files) : null, cancel).ConfigureAwait(false);
-            }
-            catch (TlsFailure failure)
-            {
-                Console.Error.WriteLine($"--{failure.Setting}: {failure.Message}");
-                return ExitCodes.WrongConfiguration;
-            }
+            return files.TryLoad(parsed, out TlsContext? tls) ? await PingAsync(target, tls, cancel).ConfigureAwait(false) : ExitCodes.WrongConfiguration;
         });
         return command;
     }

@@ -1,0 +1,49 @@
+using System.Globalization;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Server.Administration;
+
+/// <summary>A line of CLUSTER NODES.</summary>
+/// <param name="Id">The node's id.</param>
+/// <param name="Address">What it announces.</param>
+/// <param name="Flags">Its flags.</param>
+/// <param name="MasterId">The id of its shard's master, which may be its own.</param>
+/// <param name="Slots">A master's slots.</param>
+internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, string MasterId, IReadOnlyList<SlotRange> Slots)
+{
+    /// <summary>It is the node that was asked.</summary>
+    public bool IsMyself => Flags.Contains("myself");
+
+    /// <summary>It leads its shard.</summary>
+    public bool IsMaster => MasterId == Id;
+
+    /// <summary>The sentinels do not hear it.</summary>
+    public bool IsDown => Flags.Contains("fail");
+
+    /// <summary>How many slots it has.</summary>
+    public int SlotCount => Slots.Sum(range => range.Count);
+
+    /// <summary>All nodes, as one of them knows them.</summary>
+    public static async Task<List<ListedNode>> AskAsync(AdminSession session, HostPort node) =>
+        [.. (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+
+    /// <summary>A node, as it knows itself.</summary>
+    public static async Task<ListedNode> AskItselfAsync(AdminSession session, HostPort node) => (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
+
+    /// <summary>Those of some slots that it has.</summary>
+    public List<SlotRange> Owned(IEnumerable<SlotRange> slots) => SlotRange.Join(
+        slots.SelectMany(_ => Slots, (some, own) => new SlotRange(Math.Max(some.First, own.First), Math.Min(some.Last, own.Last))).Where(both => both.Count > 0));
+
+    private static ListedNode Parse(string line)
+    {
+        string[] words = line.Split(' ');
+
+        // An IPv6 address stands without brackets here.
+        string address = words[1].Split('@')[0];
+        int colon = address.LastIndexOf(':');
+        return new ListedNode(
+            words[0], new HostPort(address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture)), words[2].Split(','), words[3] == "-" ? words[0] : words[3],
+            [.. words[8..].Where(word => !word.StartsWith('[')).Select(SlotRange.Parse)]);
+    }
+}

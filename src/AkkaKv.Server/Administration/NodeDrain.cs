@@ -1,0 +1,107 @@
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Server.Administration;
+
+/// <summary>Makes a data node dispensable with as little as it takes: a master gives its role to a replica, and a shard that cannot go on without the node gives its slots to the others.</summary>
+internal sealed class NodeDrain(AdminSession session)
+{
+    /// <summary>So long a master holds writes back for a replica that lacks something, in milliseconds.</summary>
+    private const string HandoverMaxMs = "5000";
+
+    /// <summary>Ends when the node can be stopped.</summary>
+    /// <param name="address">The node.</param>
+    /// <param name="isWholeShard">Its shard is emptied in any case.</param>
+    /// <exception cref="AdminException">It cannot be.</exception>
+    public async Task RunAsync(HostPort address, bool isWholeShard)
+    {
+        List<ListedNode> nodes = await ListedNode.AskAsync(session, address).ConfigureAwait(false);
+        ListedNode node = nodes.First(one => one.IsMyself);
+        ListedNode master = nodes.First(one => one.Id == node.MasterId);
+        List<ListedNode> shard = nodes.FindAll(one => one.MasterId == master.Id);
+        if (master.SlotCount == 0)
+        {
+            session.Say($"The shard of {node.Address} has no slots. The node can be stopped.");
+            return;
+        }
+
+        List<ListedNode> staying = await InStepAsync(shard.Where(one => one != node)).ConfigureAwait(false);
+        QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false)).GetValueOrDefault("quorum_standing"));
+        staying.RemoveAll(one => quorum?.Members.Contains(one.Address.ToString()) == false);
+        if (isWholeShard || staying.Count < (quorum?.Majority ?? 1))
+            await EmptyAsync(master, shard, hasOthers: nodes.Exists(one => one is { IsMaster: true, IsDown: false } && one != master)).ConfigureAwait(false);
+        else if (node.IsMaster)
+            await HandOverAsync(master, staying).ConfigureAwait(false);
+        else
+            session.Say($"{node.Address} is a replica, and its shard goes on without it. It can be stopped.");
+    }
+
+    /// <summary>Those that have the shard's data, by their own word: a replica that is still loading them is no help.</summary>
+    private async Task<List<ListedNode>> InStepAsync(IEnumerable<ListedNode> nodes)
+    {
+        var inStep = new List<ListedNode>();
+        foreach (ListedNode node in nodes.Where(node => !node.IsDown))
+        {
+            if (node.IsMaster || (await InfoAsync(node, "replication").ConfigureAwait(false)).GetValueOrDefault("master_link_status") == "up")
+                inStep.Add(node);
+        }
+        return inStep;
+    }
+
+    private async Task HandOverAsync(ListedNode master, List<ListedNode> replicas)
+    {
+        HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false) ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
+        session.Say($"{master.Address} gives its role to {successor}. No slots move.");
+        if (!session.MayChange())
+            return;
+        await session.CallAsync(master.Address, "FAILOVER", "TO", successor.Host, $"{successor.Port}", "TIMEOUT", HandoverMaxMs).ConfigureAwait(false);
+        if (!await session.FollowAsync(async () => (await ListedNode.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over").ConfigureAwait(false))
+            throw new AdminException($"{successor} has not taken over. The log of {master.Address} says why.");
+        session.Say($"{master.Address} is a replica now. It can be stopped.");
+    }
+
+    /// <summary>The replica with the smallest priority above 0, as the sentinels would choose.</summary>
+    private async Task<HostPort?> ChooseAsync(List<ListedNode> replicas)
+    {
+        (HostPort? Address, long Priority) best = (null, long.MaxValue);
+        foreach (ListedNode replica in replicas)
+        {
+            if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority) && priority > 0 && priority < best.Priority)
+                best = (replica.Address, priority);
+        }
+        return best.Address;
+    }
+
+    /// <summary>The sentinels lead this, so it goes on if the operator's terminal does not.</summary>
+    private async Task EmptyAsync(ListedNode master, List<ListedNode> shard, bool hasOthers)
+    {
+        if (!hasOthers)
+            throw new AdminException($"No other shard can take the slots of {master.Address}. Start more data nodes first.");
+        string size = (await InfoAsync(master, "memory").ConfigureAwait(false))["used_memory_human"];
+        session.Say($"The shard of {master.Address} gives its {master.SlotCount} slots ({size}) to the shards that have fewest and are not pinned.");
+        if (!session.MayChange())
+            return;
+        await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "ON").ConfigureAwait(false);
+        if (!await session.FollowAsync(() => ProgressAsync(master.Address)).ConfigureAwait(false))
+        {
+            await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
+            throw new AdminException("No more slots move, and the shard keeps those that are left. The other shards may be pinned, or one of them has no master.");
+        }
+        session.Say($"The shard has no slots any more. {string.Join(", ", shard.Select(one => one.Address))} can be stopped.");
+    }
+
+    private async Task<string?> ProgressAsync(HostPort master)
+    {
+        ListedNode node = await ListedNode.AskItselfAsync(session, master).ConfigureAwait(false);
+        if (!node.IsMaster)
+            throw new AdminException("The shard has another master now, and keeps the slots that are left. Run the command again.");
+        if (node.SlotCount == 0)
+            return null;
+        RespValue moves = await session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS").ConfigureAwait(false);
+        return $"{node.SlotCount} slots left{(moves.Items is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualMove.Progress(newest)}" : "")}";
+    }
+
+    private async Task<Dictionary<string, string>> InfoAsync(ListedNode node, string section) =>
+        (await session.CallAsync(node.Address, "INFO", section).ConfigureAwait(false)).InfoFields();
+}

@@ -1,0 +1,97 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using AkkaKv.Network.Tls;
+using AkkaKv.Server.Administration;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Server.CommandLine;
+
+/// <summary><c>akkakv cluster …</c>: what an operator does to a cluster of shards by hand. Each command says what it will do, does it, and ends when it is done.</summary>
+internal sealed class ClusterCommand
+{
+    /// <summary>redis-cli's variable: a password on the command line would show in the list of processes.</summary>
+    private const string PasswordVariable = "REDISCLI_AUTH";
+
+    private readonly Command _command = new("cluster", $"Drain nodes, move slots and steer the balance of a cluster of shards. A password is read from {PasswordVariable}.");
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
+    private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", Recursive = true };
+    private readonly TlsOptions _tls;
+
+    private ClusterCommand()
+    {
+        _command.Add(_dryRun);
+        _command.Add(_user);
+        _tls = new TlsOptions(_command);
+
+        Argument<HostPort> node = Address("NODE", "host:port of a data node.");
+        Argument<HostPort> sentinel = Address("SENTINEL", "host:port of any sentinel.");
+        var whole = new Option<bool>("--shard") { Description = "Empty the node's whole shard, though it could go on without the node." };
+        var slots = new Argument<SlotRange[]>("SLOTS") { Description = "Slots and ranges, as in 0-999 5061.", Arity = ArgumentArity.OneOrMore, CustomParser = ParseSlots };
+        var shards = new Argument<string[]>("SHARD") { Description = "Names of shards.", Arity = ArgumentArity.OneOrMore };
+        Add(new("drain", "Have others take over from a data node, so that it can be stopped.") { node, whole },
+            (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node), parsed.GetValue(whole)));
+        Add(new("move", "Move slots to the shard of a data node, from wherever they are.") { node, slots },
+            (session, parsed) => new ManualMove(session).RunAsync(parsed.GetValue(node), parsed.GetValue(slots)!));
+        Add(new("plan", "Show what moves, and what is about to.") { sentinel }, (session, parsed) => Balance(session, parsed).ShowPlanAsync());
+        Add(new("pause", "Let no slots move by themselves.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: false));
+        Add(new("resume", "Let slots move by themselves again.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: true));
+        Add(new("pin", "Have shards keep their slots, and get no others.") { sentinel, shards },
+            (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: true));
+        Add(new("unpin", "Have shards take part in the balance again.") { sentinel, shards },
+            (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: false));
+
+        BalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
+    }
+
+    /// <summary>Describes the command.</summary>
+    public static Command Create() => new ClusterCommand()._command;
+
+    private void Add(Command command, Func<AdminSession, ParseResult, Task> run)
+    {
+        _command.Add(command);
+        command.SetAction(async (parsed, _) =>
+        {
+            if (!_tls.TryLoad(parsed, out TlsContext? tls))
+                return ExitCodes.WrongConfiguration;
+            string password = Environment.GetEnvironmentVariable(PasswordVariable) ?? "";
+            string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
+            using var session = new AdminSession(tls, login, parsed.GetValue(_dryRun), Console.Out);
+            try
+            {
+                await run(session, parsed).ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+            catch (AdminException failure)
+            {
+                await Console.Error.WriteLineAsync(failure.Message).ConfigureAwait(false);
+                return ExitCodes.Failed;
+            }
+        });
+    }
+
+    private static Argument<HostPort> Address(string name, string description) => new(name)
+    {
+        Description = description,
+        Arity = ArgumentArity.ExactlyOne,
+        CustomParser = result =>
+        {
+            if (!HostPort.TryParse(result.Tokens[0].Value, out HostPort address))
+                result.AddError($"{name}: expected host:port, found '{result.Tokens[0].Value}'");
+            return address;
+        },
+    };
+
+    private static SlotRange[] ParseSlots(ArgumentResult result)
+    {
+        var ranges = new List<SlotRange>();
+        foreach (string text in result.Tokens.SelectMany(token => token.Value.Split(',')))
+        {
+            if (SlotRange.TryParse(text, out SlotRange range))
+                ranges.Add(range);
+            else
+                result.AddError($"SLOTS: expected a slot from 0 to {KeySlot.Count - 1} or a range such as 0-999, found '{text}'");
+        }
+        return [.. ranges];
+    }
+}

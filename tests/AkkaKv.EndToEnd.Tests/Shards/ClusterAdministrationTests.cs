@@ -1,0 +1,67 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Shards;
+
+/// <summary><c>akkakv cluster</c>, as an operator types it.</summary>
+public sealed class ClusterAdministrationTests
+{
+    [Fact]
+    public async Task An_operator_is_told_first_and_then_pins_pauses_moves_and_drains()
+    {
+        using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 1, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
+        (int first, int second) = (cluster.BasePort + 1, cluster.BasePort + 1 + LocalCluster.ShardOffset);
+        string sentinel = At(cluster.SentinelPorts[0]);
+        await Eventually.TrueAsync("the router serves", async () => (await RespConnection.OnceAsync(cluster.RouterPort, "MSET", "hello", "1", "foo", "2")).Text == "OK");
+
+        await SaysAsync(0, "Nothing was changed", "pin", sentinel, "shard1", "--dry-run");
+        await SaysAsync(1, "There is no shard 'shard9'", "pin", sentinel, "shard9");
+        await SaysAsync(0, "Pinned from now on: shard2.", "pin", sentinel, "shard2");
+        await SaysAsync(0, "no move begins by itself", "pause", sentinel);
+        await SaysAsync(0, "The balance is paused. Pinned: shard2.", "plan", At(cluster.SentinelPorts[2]));
+        await SaysAsync(0, "Pinned from now on: none.", "unpin", sentinel, "shard2");
+
+        await SaysAsync(0, $"The slots 800-950 8000-8191 move from {At(first)} to {At(second)}.", "move", At(second + 1), "800-900,850-950", "8000-9000", "--dry-run");
+        await SaysAsync(0, "gives its 8192 slots", "drain", At(first), "--shard", "--dry-run");
+        await SaysAsync(0, $"gives its role to {At(first + 1)}", "drain", At(first), "--dry-run");
+        Assert.Equal("1", (await RespConnection.OnceAsync(first, "GET", "hello")).Text);
+        await SaysAsync(0, "success, 1 keys sent", "move", At(second), "866");
+        Assert.Equal("1", (await RespConnection.OnceAsync(second, "GET", "hello")).Text);
+
+        await SaysAsync(0, "is a replica now", "drain", At(first));
+        Assert.Equal("master", await RespConnection.InfoAsync(first + 1, "replication", "role"));
+
+        // Without its replica the second shard cannot do without its master.
+        await LocalCluster.KillAsync(second + 1);
+        await Eventually.TrueAsync("the replica is missed", async () => (await RespConnection.OnceAsync(second, "CLUSTER", "NODES")).Text.Contains("fail", StringComparison.Ordinal));
+        await SaysAsync(0, "The shard has no slots any more.", "drain", At(second));
+        await LocalCluster.KillAsync(second);
+        Assert.Equal(["1", "2"], (await RespConnection.OnceAsync(cluster.RouterPort, "MGET", "hello", "foo")).Items.Select(value => value.Text));
+    }
+
+    [Theory]
+    [InlineData("9-3")]
+    [InlineData("16384")]
+    [InlineData("99999999999")]
+    [InlineData("all")]
+    public Task What_is_no_slot_is_named(string slots) => SaysAsync(1, $"found '{slots}'", "move", At(FreePorts.Block(1)), slots);
+
+    [Fact]
+    public async Task A_node_that_is_not_what_the_command_needs_says_so_after_the_login()
+    {
+        using DataNode node = await DataNode.StartAsync();
+        await SaysAsync(1, "is no sentinel", "pause", At(node.Port));
+        await node.CallAsync("CONFIG", "SET", "requirepass", "open sesame");
+        await SaysAsync(1, "NOAUTH", "drain", At(node.Port));
+        using TestProcess command = TestProcess.AkkaKv(new Dictionary<string, string> { ["REDISCLI_AUTH"] = "open sesame" }, "cluster", "drain", At(node.Port));
+        Assert.Equal(1, await command.EndAsync());
+        Assert.Equal($"{At(node.Port)}: ERR This instance has cluster support disabled", command.Output);
+    }
+
+    private static string At(int port) => $"127.0.0.1:{port}";
+
+    private static async Task SaysAsync(int code, string text, params string[] arguments)
+    {
+        using TestProcess command = TestProcess.AkkaKv(["cluster", .. arguments]);
+        Assert.True(await command.EndAsync(TimeSpan.FromMinutes(2)) == code && command.Output.Contains(text, StringComparison.Ordinal), command.Output);
+    }
+}
