@@ -81,13 +81,20 @@ internal sealed class ChildProcess : IDisposable
     /// <param name="echo">Gets every line of its log too.</param>
     public static ChildProcess Start(PlannedProcess plan, string file, LocalOptions options, string logFile, Action<string>? echo)
     {
+        bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalRole.Master or LocalRole.Replica;
         ProcessStartInfo info = OwnExecutable.StartInfo([.. Arguments(file, options), EndWithInputOption]);
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         // What is meant for one node must not reach all of them; --set is for that.
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
             info.Environment.Remove(variable);
         info.Environment.Remove(ServiceManager.Variable);
+        // Else each of them compiles all that it does at rest a second time, which takes longer than its start.
+        if (isOneOfMany)
+            info.Environment.TryAdd("DOTNET_TieredCompilation", "0");
         Process process = Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
+        // A sentinel works for all shards, and would get no more of a processor than each of their nodes.
+        if (isOneOfMany)
+            process.PriorityClass = ProcessPriorityClass.BelowNormal;
         return new ChildProcess(plan, process, logFile, echo);
     }
 

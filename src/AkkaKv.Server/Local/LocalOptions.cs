@@ -13,8 +13,26 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     /// <summary>Number of masters, each with <see cref="Replicas"/>; with more than one they share the keys.</summary>
     public int Shards { get; init; } = 1;
 
+    /// <summary>The processors that all of it runs on.</summary>
+    public int Processors { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>
+    /// By this factor the processes look after each other more slowly where many shards share each processor, which would else have nothing left for clients. A node that stands still is
+    /// missed so much later; the death of a process is noticed at once in any case.
+    /// </summary>
+    public int Slowdown => Shards <= ShardsOfFew ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
+
+    /// <summary>So many processes start at the same time: all sentinels, because none of them can do without the others, and what the processors can bear.</summary>
+    public int StartingMax => Sentinels + (Slowdown > 1 ? Processors : NodesPerProcessor * Processors);
+
+    /// <summary>So many data nodes a processor keeps alive at full pace without feeling it.</summary>
+    private const int NodesPerProcessor = 4;
+
+    /// <summary>Up to so many shards the settings are the same on every machine.</summary>
+    private const int ShardsOfFew = 16;
+
     /// <summary>As many as anybody starts on one machine.</summary>
-    public const int ShardsMax = 16;
+    public const int ShardsMax = 128;
 
     /// <summary>The data nodes of the second shard have ports that are so much higher than those of the first, and so on.</summary>
     public const int ShardOffset = 100;

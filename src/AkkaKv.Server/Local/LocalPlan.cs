@@ -99,7 +99,7 @@ internal sealed class LocalPlan
               cluster.port = {{port + LocalOptions.RemotingOffset}}
               http.port = {{port + LocalOptions.HttpOffset}}
             }
-
+            {{(options.Slowdown > 1 ? SlowPace(role, options.Slowdown) : "")}}
             """);
 
         var processes = new List<PlannedProcess>
@@ -121,7 +121,7 @@ internal sealed class LocalPlan
                 processes.Add(Plan(LocalRole.Replica, "data", port, Data(port, hasShards ? null : $"{Host}:{first}", options)));
         }
         foreach (int port in sentinelPorts)
-            processes.Add(Plan(LocalRole.Sentinel, "sentinel", port, Sentinel(port, hasShards ? null : masterPort, sentinelPorts, options.Tls)));
+            processes.Add(Plan(LocalRole.Sentinel, "sentinel", port, Sentinel(port, hasShards ? null : masterPort, sentinelPorts, options)));
         return new LocalPlan
         {
             MasterNames = hasShards ? [.. Enumerable.Range(1, options.Shards).Select(shard => string.Create(CultureInfo.InvariantCulture, $"shard{shard}"))] : [MasterName],
@@ -131,6 +131,21 @@ internal sealed class LocalPlan
             Tls = certificates?.ToContext(),
         };
     }
+
+    /// <summary>See <see cref="LocalOptions.Slowdown"/>. The sentinels carry the gossip; the others seldom begin any.</summary>
+    private static string SlowPace(LocalRole role, int slowdown) => $$"""
+        akkakv { cluster.pulse-interval = {{50 * slowdown}}ms, keyspace.hz = {{Math.Max(2, 10 / slowdown)}} }
+        akka.remote.dot-netty.tcp.connection-timeout = {{5 * slowdown}}s
+        akka.cluster {
+          {{(role == LocalRole.Sentinel ? "gossip-interval = 500ms" : $"gossip-interval = {6 * slowdown}s, seed-node-timeout = 2s")}}
+          retry-unsuccessful-join-after = {{slowdown}}s
+          split-brain-resolver.stable-after = {{5 * slowdown}}s
+          leader-actions-interval = 1s
+          unreachable-nodes-reaper-interval = 1s
+          failure-detector { heartbeat-interval = {{slowdown}}s, acceptable-heartbeat-pause = {{3 * slowdown}}s }
+        }
+
+        """;
 
     private static string Port(int port, bool isTls, string linkSetting) =>
         isTls ? $"port = 0, tls-port = {port}{(linkSetting.Length > 0 ? ", " : "")}{linkSetting}" : $"port = {port}";
@@ -161,16 +176,16 @@ internal sealed class LocalPlan
             }
         """;
 
-    private static string Sentinel(int port, int? masterPort, int[] sentinelPorts, bool isTls) => $$"""
+    private static string Sentinel(int port, int? masterPort, int[] sentinelPorts, LocalOptions options) => $$"""
           roles = [sentinel]
           sentinel {
             host = "{{Host}}"
-            {{Port(port, isTls, "tls-links = on")}}
+            {{Port(port, options.Tls, "tls-links = on")}}
             voters = {{HoconText.List(sentinelPorts.Select(voter => $"sentinel-{voter}"))}}
             {{(masterPort is { } watched ? Watched(watched) : "")}}
             master-defaults {
               quorum = {{(sentinelPorts.Length / 2) + 1}}
-              down-after = 500ms
+              down-after = {{500 * options.Slowdown}}ms
               failover-timeout = 5s
             }
           }

@@ -12,13 +12,13 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
     /// <summary>How long nothing may move while processes start.</summary>
     private static readonly TimeSpan StillMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(10);
 
     private readonly List<ChildProcess> _children = [];
     private readonly FailoverTimeline _timeline = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private int _readyCount;
     private bool _stopping;
+
+    private TimeSpan StopPatience => TimeSpan.FromSeconds(10 * options.Slowdown);
 
     /// <summary>Runs until <paramref name="stop"/> is cancelled. Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken stop)
@@ -55,10 +55,15 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         {
             await screen.WhileStarting(async progress =>
             {
-                foreach (PlannedProcess process in plan.Processes)
-                    _children.Add(Start(process, directory));
+                await StartAllAsync(plan, directory, progress, stop).ConfigureAwait(false);
                 progress($"{_children.Count} processes started");
-                await Task.WhenAll(_children.Select(child => WaitReadyAsync(child, plan, progress, stop))).ConfigureAwait(false);
+
+                // One at a time: asking all of them ever again would take the processors that they need.
+                foreach (ChildProcess child in _children.OrderBy(child => child.Plan.Role))
+                {
+                    await WaitAsync(child, () => Readiness.IsReadyAsync(child.Plan, plan, stop), stop).ConfigureAwait(false);
+                    progress($"{child.Plan.Name} is ready ({_clock.ElapsedMilliseconds} ms)");
+                }
             }).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
@@ -105,34 +110,50 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         return true;
     }
 
+    /// <summary>
+    /// Sentinels first, and only so many processes at a time. Where all start at once the sentinels get too little of the processors to let anybody in, and those who ask again and
+    /// again keep it so.
+    /// </summary>
+    private async Task StartAllAsync(LocalPlan plan, string directory, Action<string> progress, CancellationToken stop)
+    {
+        foreach (PlannedProcess process in plan.Processes.OrderBy(process => process.Role != LocalRole.Sentinel))
+        {
+            if (_children.Count >= options.StartingMax)
+            {
+                ChildProcess earlier = _children[^options.StartingMax];
+                await WaitAsync(earlier, () => Readiness.HasJoinedAsync(earlier.Plan, plan, stop), stop).ConfigureAwait(false);
+                progress($"{earlier.Plan.Name} has started ({_clock.ElapsedMilliseconds} ms)");
+            }
+            _children.Add(Start(process, directory));
+        }
+    }
+
     private ChildProcess Start(PlannedProcess process, string directory)
     {
         Action<string>? echo = options.Verbose ? line => screen.Say($"{process.Name} | {line}") : null;
         return ChildProcess.Start(process, ConfigurationFile(process, directory), options, Path.Combine(directory, process.Name + ".log"), echo);
     }
 
-    private async Task WaitReadyAsync(ChildProcess child, LocalPlan plan, Action<string> progress, CancellationToken stop)
+    private async Task WaitAsync(ChildProcess child, Func<Task<bool>> isReady, CancellationToken stop)
     {
         var patience = new StartPatience(StillMax);
-        while (!await Readiness.IsReadyAsync(child.Plan, plan, stop).ConfigureAwait(false))
+        while (!await isReady().ConfigureAwait(false))
         {
-            if (child.HasEnded)
-                throw new StartFailedException(child, $"{child.Plan.Name} {child.Ending} while starting. Its last lines:");
-            if (patience.IsOver(_clock.Elapsed, _children.Sum(other => other.Lines) + _readyCount, child.ProcessorTime))
+            if (_children.Find(other => other.HasEnded) is { } ended)
+                throw new StartFailedException(ended, $"{ended.Plan.Name} {ended.Ending} while starting. Its last lines:");
+            if (patience.IsOver(_clock.Elapsed, _children.Sum(other => other.Lines), child.ProcessorTime))
             {
                 await child.StopAsync(StopPatience).ConfigureAwait(false);
                 throw new StartFailedException(child, $"{child.Plan.Name} was not ready after {_clock.Elapsed.TotalSeconds:0} s. Its last lines:");
             }
-            await Task.Delay(ProbeInterval, stop).ConfigureAwait(false);
+            await Task.Delay(ProbeInterval * options.Slowdown, stop).ConfigureAwait(false);
         }
-        Interlocked.Increment(ref _readyCount);
-        progress($"{child.Plan.Name} is ready ({_clock.ElapsedMilliseconds} ms)");
     }
 
     private void ShowTopology(LocalPlan plan, string directory)
     {
         string[] header = ["role", "address", "name", "pid", "log"];
-        screen.Table([header, .. _children.Select(child => new[]
+        screen.Table([header, .. _children.OrderBy(child => child.Plan.Role == LocalRole.Sentinel).Select(child => new[]
         {
             child.Plan.Role.ToString().ToLowerInvariant(), child.Plan.Address.ToString(), child.Plan.Name, $"{child.Id}", child.LogFile,
         })]);

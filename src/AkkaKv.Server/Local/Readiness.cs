@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
@@ -11,27 +12,20 @@ internal static class Readiness
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>Sentinels and the router have something to do for each.</summary>
+    private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
+
     /// <summary>True if the process does what the plan expects of it. Never throws for a process that does not answer yet.</summary>
-    public static async Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel)
+    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) => AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(ProbeTimeout);
-        try
-        {
-            using RespClient client = await RespClient.ConnectAsync(process.Address, plan.Tls, deadline.Token).ConfigureAwait(false);
-            return process.Role switch
-            {
-                LocalRole.Router => (await client.CallAsync(deadline.Token, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
-                LocalRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline.Token).ConfigureAwait(false),
-                _ => await IsDataNodeReadyAsync(client, plan, deadline.Token).ConfigureAwait(false),
-            };
-        }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
-        {
-            cancel.ThrowIfCancellationRequested();
-            return false;
-        }
-    }
+        LocalRole.Router => (await client.CallAsync(deadline, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
+        LocalRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline).ConfigureAwait(false),
+        _ => await IsDataNodeReadyAsync(client, plan, deadline).ConfigureAwait(false),
+    });
+
+    /// <summary>True if the process is through with what it can do before all data nodes are there.</summary>
+    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) => AskAsync(process, plan, cancel, (client, deadline) =>
+        process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
 
     /// <summary>What the process is at this moment, as it says itself; null if it does not answer.</summary>
     public static async Task<string?> RoleAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
@@ -50,10 +44,29 @@ internal static class Readiness
         }
     }
 
+    private static async Task<bool> AskAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ProbeTimeout + (plan.MasterNames.Count * TimeoutPerMaster));
+        try
+        {
+            using RespClient client = await RespClient.ConnectAsync(process.Address, plan.Tls, deadline.Token).ConfigureAwait(false);
+            return await ask(client, deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private static async Task<bool> KnowsShardsAsync(RespClient client, LocalPlan plan, CancellationToken cancel) =>
+        plan.MasterNames.Count == 1 || !(await client.CallAsync(cancel, "CLUSTER", "SLOTS").ConfigureAwait(false)).IsError;
+
     private static async Task<bool> IsDataNodeReadyAsync(RespClient client, LocalPlan plan, CancellationToken cancel)
     {
-        Dictionary<string, string> info = Fields(await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false));
-        if (plan.MasterNames.Count > 1 && (await client.CallAsync(cancel, "CLUSTER", "SLOTS").ConfigureAwait(false)).IsError)
+        Dictionary<string, string> info = (await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).InfoFields();
+        if (!await KnowsShardsAsync(client, plan, cancel).ConfigureAwait(false))
             return false;
         // A topology that is started again with its old state may have another master than the plan's.
         return info.GetValueOrDefault("role") == "master"
@@ -73,8 +86,4 @@ internal static class Readiness
         }
         return true;
     }
-
-    private static Dictionary<string, string> Fields(RespValue info) => info.Text.Split("\r\n")
-        .Where(line => line.Contains(':'))
-        .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
 }

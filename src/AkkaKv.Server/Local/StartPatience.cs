@@ -19,7 +19,7 @@ internal sealed class StartPatience(TimeSpan stillMax)
 
     /// <summary>Whether it has failed. To be asked every now and then.</summary>
     /// <param name="now">The time since the start.</param>
-    /// <param name="progress">Grows with every line that any process of the topology logs, and with everyone that gets ready.</param>
+    /// <param name="progress">Grows with every line that any process of the topology logs.</param>
     /// <param name="processorTime">What the process has worked.</param>
     public bool IsOver(TimeSpan now, long progress, TimeSpan processorTime)
     {
