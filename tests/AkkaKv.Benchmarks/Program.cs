@@ -24,6 +24,7 @@ const string usage =
     {FailoverOptions.Usage}
     {QuorumOptions.Usage}
     {SlotsOptions.Usage}
+    {ShardsOptions.Usage}
     anything else      BenchmarkDotNet's own arguments, e.g. --filter '*'
     """;
 
@@ -48,6 +49,8 @@ try
         ["failover", .. var rest] => FailoverTrials.Execute(FailoverOptions.Parse(rest)),
         ["quorum", .. var rest] => QuorumComparison.Execute(QuorumOptions.Parse(rest)),
         ["slots", .. var rest] => SlotMoveComparison.Execute(SlotsOptions.Parse(rest)),
+        ["shards", .. var rest] => ShardsComparison.Execute(ShardsOptions.Parse(rest)),
+        ["fleet", .. var rest] => FleetProbe.Execute(ShardsOptions.Parse(rest)),
         _ => RunBenchmarks(args),
     };
 }

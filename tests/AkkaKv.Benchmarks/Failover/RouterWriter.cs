@@ -13,6 +13,7 @@ internal sealed class RouterWriter : IDisposable
 {
     private readonly Thread _thread;
     private readonly int _port;
+    private readonly string _prefix;
     private readonly Lock _gate = new();
     private volatile bool _stopping;
     private long _acknowledgedAt = Stopwatch.GetTimestamp();
@@ -20,9 +21,11 @@ internal sealed class RouterWriter : IDisposable
     private long _written;
     private long _refused;
 
-    public RouterWriter(int port)
+    /// <param name="port">The router's port.</param>
+    /// <param name="prefix">What all its keys begin with.</param>
+    public RouterWriter(int port, string prefix = "key")
     {
-        _port = port;
+        (_port, _prefix) = (port, prefix);
         _thread = new Thread(Write) { IsBackground = true, Name = "writer" };
         _thread.Start();
     }
@@ -74,7 +77,7 @@ internal sealed class RouterWriter : IDisposable
         var reply = new byte[512];
         while (!_stopping)
         {
-            stream.Write(Encoding.ASCII.GetBytes($"SET key:{Written % 10_000} {Written}\r\n"));
+            stream.Write(Encoding.ASCII.GetBytes($"SET {_prefix}:{Written % 10_000} {Written}\r\n"));
             var length = 0;
             do
             {

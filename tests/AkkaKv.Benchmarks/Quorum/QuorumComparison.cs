@@ -46,22 +46,8 @@ internal static class QuorumComparison
 
         void MeasureLocal(QuorumOptions options, string[] sets, Action<int, double> add)
         {
-            var directory = Directory.CreateTempSubdirectory("akkakv-quorum-").FullName;
-            using var topology = Process.Start(
-                new ProcessStartInfo(options.AkkaKvProgram, ["local", "--base-port", $"{options.BasePort}", "--data-dir", directory, .. sets]) { RedirectStandardOutput = true })!;
-            topology.OutputDataReceived += (_, _) => { };
-            topology.BeginOutputReadLine();
-            try
-            {
-                Measure(options.BasePort + 1, waits: false, add);
-            }
-            finally
-            {
-                using (var kill = Process.Start("kill", [$"{topology.Id}"]))
-                    kill.WaitForExit();
-                topology.WaitForExit();
-                Directory.Delete(directory, recursive: true);
-            }
+            using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, sets);
+            Measure(topology.MasterPort(0), waits: false, add);
         }
 
         void Measure(int port, bool waits, Action<int, double> add)

@@ -42,49 +42,53 @@ internal static class RedisBenchmark
         }
 
         var (serverBefore, clientBefore) = (server.ProcessorTime, ChildProcessorTime.Total);
-        var output = Execute(server, test, pipeline, requests);
+        var fields = Execute(server.Name, server.Port, test, pipeline, requests);
         var (serverUsed, clientUsed) = (server.ProcessorTime - serverBefore, ChildProcessorTime.Total - clientBefore);
 
-        // "test","rps","avg_latency_ms","min_latency_ms","p50_latency_ms","p95_latency_ms","p99_latency_ms","max_latency_ms"
-        var fields = output.Trim().Split('\n')[^1].Split(',').Select(field => field.Trim('"')).ToArray();
-        if (fields.Length != 8 || !double.TryParse(fields[1], CultureInfo.InvariantCulture, out var rate))
-            throw new InvalidOperationException($"redis-benchmark {test.Name} against {server.Name} gave no result:\n{output}");
+        var rate = Number(fields[1]);
         var seconds = requests / rate;
         return new Measurement(
             rate, Number(fields[4]), Number(fields[6]), Number(fields[7]), serverUsed.TotalSeconds * 1e6 / requests,
             clientUsed.TotalSeconds / seconds, serverUsed.TotalSeconds / seconds);
     }
 
+    /// <summary>Requests a second of one test, on the data that are there.</summary>
+    public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute($"port {port}", port, test, pipeline, requests)[1]);
+
     /// <summary>Starts to set random keys, 16 requests in flight on each of 50 connections, until whoever started it kills it.</summary>
     public static Process StartSets(ServerProcess server)
     {
-        var process = Start(server, BenchmarkTest.Find("SET")!, pipeline: 16, requests: int.MaxValue);
+        var process = Start(server.Port, BenchmarkTest.Find("SET")!, pipeline: 16, requests: int.MaxValue);
         process.OutputDataReceived += (_, _) => { };
         process.BeginOutputReadLine();
         return process;
     }
 
-    private static Process Start(ServerProcess server, BenchmarkTest test, int pipeline, int requests) =>
+    private static Process Start(int port, BenchmarkTest test, int pipeline, int requests) =>
         Process.Start(new ProcessStartInfo(
             "redis-benchmark",
             [
-                "-h", "127.0.0.1", "-p", $"{server.Port}", "-c", $"{test.Clients}", "-d", $"{test.ValueLength}", "-r", $"{test.Keyspace}", "-P", $"{pipeline}",
+                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{test.Clients}", "-d", $"{test.ValueLength}", "-r", $"{test.Keyspace}", "-P", $"{pipeline}",
                 "-n", $"{requests}", "--csv", .. test.Arguments,
             ])
         { RedirectStandardOutput = true, RedirectStandardError = true })!;
 
-    private static string Execute(ServerProcess server, BenchmarkTest test, int pipeline, int requests)
+    /// <summary>Returns the fields test, rps, avg_latency_ms, min_latency_ms, p50_latency_ms, p95_latency_ms, p99_latency_ms and max_latency_ms.</summary>
+    private static string[] Execute(string server, int port, BenchmarkTest test, int pipeline, int requests)
     {
-        using var process = Start(server, test, pipeline, requests);
+        using var process = Start(port, test, pipeline, requests);
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEndAsync();
         if (!process.WaitForExit(RunLimit))
         {
             process.Kill();
-            throw new TimeoutException($"redis-benchmark {test.Name} -P {pipeline} against {server.Name} took longer than {RunLimit}.");
+            throw new TimeoutException($"redis-benchmark {test.Name} -P {pipeline} against {server} took longer than {RunLimit}.");
         }
 
-        return process.ExitCode == 0 ? output.Result : throw new InvalidOperationException($"redis-benchmark {test.Name}: {errors.Result}");
+        var fields = output.Result.Trim().Split('\n')[^1].Split(',').Select(field => field.Trim('"')).ToArray();
+        return process.ExitCode == 0 && fields.Length == 8 && double.TryParse(fields[1], CultureInfo.InvariantCulture, out _)
+            ? fields
+            : throw new InvalidOperationException($"redis-benchmark {test.Name} against {server} gave no result:\n{output.Result}{errors.Result}");
     }
 
     private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);

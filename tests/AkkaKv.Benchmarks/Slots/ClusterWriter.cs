@@ -52,7 +52,8 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
             connection.Dispose();
     }
 
-    private static string[] FindTags(int slots)
+    /// <summary>The same for so many slots.</summary>
+    public static string[] FindTags(int slots)
     {
         var tags = new string[slots];
         for (int number = 0, found = 0; found < slots; number++)

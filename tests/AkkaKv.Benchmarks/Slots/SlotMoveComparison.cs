@@ -9,8 +9,6 @@ internal static class SlotMoveComparison
 {
     public const int MovingSlots = 4096;
 
-    private const int ShardOffset = 100;
-
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     public static int Execute(SlotsOptions options)
@@ -24,7 +22,7 @@ internal static class SlotMoveComparison
                 redis.Add(MeasureRedis(options));
         }
 
-        Console.WriteLine($"{MovingSlots} slots with {options.Keys:N0} keys of 32 bytes move while one client writes to them; medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors.");
+        Console.WriteLine($"{MovingSlots} slots with {options.Keys:N0} {(options.IsOneHash ? "fields of one hash" : "keys")} of 32 bytes move while one client writes to them; medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors.");
         Console.WriteLine();
         Console.WriteLine("| | time | the client's longest wait | 999 of 1000 are below | longest wait before the move |");
         Console.WriteLine("|---|---|---|---|---|");
@@ -39,32 +37,17 @@ internal static class SlotMoveComparison
 
     private static Figures MeasureLocal(SlotsOptions options)
     {
-        var directory = Directory.CreateTempSubdirectory("akkakv-slots-").FullName;
-        var start = new ProcessStartInfo(options.AkkaKvProgram, ["local", "--shards", "3", "--replicas", "0", "--base-port", $"{options.BasePort}", "--data-dir", directory]);
-        start.RedirectStandardOutput = true;
-        using var topology = Process.Start(start)!;
-        topology.OutputDataReceived += (_, _) => { };
-        topology.BeginOutputReadLine();
-        try
+        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
+        var (from, to) = (topology.MasterPort(0), topology.MasterPort(1));
+        AwaitCluster(from);
+        return Measure(options, from, () =>
         {
-            var (from, to) = (options.BasePort + 1, options.BasePort + 1 + ShardOffset);
-            AwaitCluster(from);
-            return Measure(options, from, () =>
-            {
-                using var source = new RespConnection(from);
-                using var target = new RespConnection(to);
-                source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", $"{MovingSlots - 1}", "NODE", target.Call("CLUSTER MYID"));
-                while (IsOwner(source, from))
-                    Thread.Sleep(1);
-            });
-        }
-        finally
-        {
-            using (var kill = Process.Start("kill", [$"{topology.Id}"]))
-                kill.WaitForExit();
-            topology.WaitForExit();
-            Directory.Delete(directory, recursive: true);
-        }
+            using var source = new RespConnection(from);
+            using var target = new RespConnection(to);
+            source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", $"{MovingSlots - 1}", "NODE", target.Call("CLUSTER MYID"));
+            while (IsOwner(source, from))
+                Thread.Sleep(10);
+        });
     }
 
     private static Figures MeasureRedis(SlotsOptions options)
@@ -96,7 +79,12 @@ internal static class SlotMoveComparison
     private static Figures Measure(SlotsOptions options, int port, Action move)
     {
         using (var filling = new RespConnection(port))
-            filling.SendMany(options.Keys, (request, i) => request.Add("SET"u8).Add($"{{{ClusterWriter.Tags[i % MovingSlots]}}}:{i}").Add(new byte[32]));
+        {
+            filling.SendMany(options.Keys, (request, i) => (options.IsOneHash
+                ? request.Add("HSET"u8).Add($"{{{ClusterWriter.Tags[0]}}}:hash").Add($"{i}")
+                : request.Add("SET"u8).Add($"{{{ClusterWriter.Tags[i % MovingSlots]}}}:{i}")).Add(new byte[32]));
+        }
+
         double before;
         using (var writer = new ClusterWriter(port))
         {

@@ -7,9 +7,10 @@ internal sealed record SlotsOptions
 {
     public const string Usage =
         """
-        slots [--akkakv PATH] [--keys N] [--rounds N] [--base-port PORT] [--quick]
+        slots [--akkakv PATH] [--keys N] [--hash] [--rounds N] [--base-port PORT] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --keys N           keys in the 4,096 slots that move (1,000,000)
+          --hash             one hash with as many fields in their place
           --rounds N         rounds of which the median is shown (3)
           --base-port PORT   first port of the topology (7400)
           --quick            one round with 50,000 keys
@@ -18,6 +19,8 @@ internal sealed record SlotsOptions
     public required string AkkaKvProgram { get; init; }
 
     public required int Keys { get; init; }
+
+    public required bool IsOneHash { get; init; }
 
     public required int Rounds { get; init; }
 
@@ -33,6 +36,7 @@ internal sealed record SlotsOptions
         {
             AkkaKvProgram = arguments.Text("--akkakv", SideBySideOptions.BuiltProgram),
             Keys = arguments.Number("--keys", quick ? 50_000 : 1_000_000, max: 100_000_000),
+            IsOneHash = arguments.Flag("--hash"),
             Rounds = arguments.Number("--rounds", quick ? 1 : 3, max: 100),
             BasePort = arguments.Number("--base-port", 7400, max: 65_000),
         };

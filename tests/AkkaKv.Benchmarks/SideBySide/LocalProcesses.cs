@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace AkkaKv.Benchmarks.SideBySide;
+
+/// <summary>A running <c>akkakv local</c>.</summary>
+internal sealed class LocalProcesses : IDisposable
+{
+    /// <summary>The next shard's ports are so much higher.</summary>
+    public const int ShardOffset = 100;
+
+    private readonly Process _parent;
+    private readonly List<(string Role, int Id)> _children = [];
+
+    /// <summary>Starts it, and waits until it is ready.</summary>
+    /// <exception cref="InvalidOperationException">It has ended instead, and said why.</exception>
+    public LocalProcesses(string program, int basePort, params string[] arguments)
+    {
+        RouterPort = basePort;
+        _parent = Process.Start(new ProcessStartInfo(program, ["local", "--base-port", $"{basePort}", .. arguments]) { RedirectStandardOutput = true })!;
+        while (_parent.StandardOutput.ReadLine() is { } line)
+        {
+            if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [("router" or "master" or "replica" or "sentinel") and var role, _, _, var id, ..])
+                _children.Add((role, int.Parse(id, CultureInfo.InvariantCulture)));
+            if (!line.StartsWith("Ready after", StringComparison.Ordinal))
+                continue;
+            _ = _parent.StandardOutput.ReadToEndAsync();
+            return;
+        }
+
+        throw new InvalidOperationException("akkakv local did not start.");
+    }
+
+    public int RouterPort { get; }
+
+    /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
+    public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);
+
+    /// <summary>The average of something over the processes that have started in a role.</summary>
+    public double Average(string role, Func<Process, double> of) => _children.Where(child => child.Role == role).Average(child =>
+    {
+        using var process = Process.GetProcessById(child.Id);
+        return of(process);
+    });
+
+    /// <summary>Kills the node that has started as a shard's master.</summary>
+    public void KillMaster(int shard)
+    {
+        using var process = Process.GetProcessById(_children.Where(child => child.Role == "master").ElementAt(shard).Id);
+        process.Kill();
+    }
+
+    public void Dispose()
+    {
+        using (var kill = Process.Start("kill", [$"{_parent.Id}"]))
+            kill.WaitForExit();
+        _parent.WaitForExit();
+        _parent.Dispose();
+    }
+}

@@ -1,0 +1,33 @@
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Slots;
+
+/// <summary>How to measure a cluster of several shards; see <see cref="Usage"/>.</summary>
+internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes, int Rounds, int BasePort)
+{
+    public const string Usage =
+        """
+        shards, fleet [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--base-port PORT] [--quick]
+          --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
+          --shards N         shards (3)
+          --nodes N          data nodes of each (1); with more than one, fleet kills masters
+          --rounds N         rounds of which the median is shown (7)
+          --base-port PORT   first port of the topologies (7400)
+          --quick            one round
+        """;
+
+    /// <summary>Reads the arguments.</summary>
+    /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
+    public static ShardsOptions Parse(ReadOnlySpan<string> given)
+    {
+        var arguments = new ModeArguments(given, Usage);
+        var options = new ShardsOptions(
+            arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Number("--shards", 3, max: 128), arguments.Number("--nodes", 1, max: 10),
+            arguments.Number("--rounds", arguments.Flag("--quick") ? 1 : 7, max: 100), arguments.Number("--base-port", 7400, max: 50_000));
+        arguments.End();
+        return options.Shards > 1 ? options : throw arguments.Wrong("--shards must be 2 at least.");
+    }
+
+    /// <summary>Starts a topology of so many shards.</summary>
+    public LocalProcesses Start(int shards, int basePort) => new(AkkaKvProgram, basePort, "--shards", $"{shards}", "--replicas", $"{Nodes - 1}");
+}
