@@ -334,6 +334,7 @@ public sealed class CommandEngine : IDisposable
         }
 
         FormerClients.Cron(nowMs);
+        Slots.Redirections.Look(nowMs);
         Slots.Notices.Cron(Cluster, nowMs);
         Tracking.EndCommand();
         _waiting.EndOverdue(nowMs);
@@ -442,6 +443,7 @@ public sealed class CommandEngine : IDisposable
         }
 
         FormerClients.Look(nowMs);
+        Slots.Redirections.Look(nowMs);
         _waiting.ResumeReady(nowMs);
     }
 

@@ -77,6 +77,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         Timers.StartPeriodicTimer(nameof(Repeat), Repeat.Instance, RepeatInterval);
+        AskSeeds();
     }
 
     /// <inheritdoc/>
@@ -243,10 +244,23 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         var announcement = Announcement;
         TellRole(RoleNames.Sentinel, announcement);
+        AskSeeds();
 
         // That of this process has to know where its data node belongs, too.
         if (_self.Knows is not null && !_keyspace.IsNobody())
             _sentinel.Tell(announcement, Self);
+    }
+
+    /// <summary>
+    /// A node that was killed is let in again only when all have agreed that its former process is gone. Its clients are back seconds before, and sentinels tell of the shards whoever
+    /// says who it is. A data node without a place has no clients, and is to get none before it is a member.
+    /// </summary>
+    private void AskSeeds()
+    {
+        if (_self.Knows is null || (_self.MasterName.Length == 0 && _router.IsNobody()) || _isLeaving || _members.With(RoleNames.Sentinel).Any())
+            return;
+        foreach (var seed in _cluster.Settings.SeedNodes.Where(seed => !seed.Equals(_cluster.SelfAddress)))
+            Tell(seed, Announcement);
     }
 
     private void OnAskSentinels()

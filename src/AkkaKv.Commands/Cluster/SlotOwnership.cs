@@ -10,13 +10,16 @@ public sealed class SlotOwnership
     private readonly CommandEngine _engine;
     private bool _isGivenUp;
 
-    internal SlotOwnership(CommandEngine engine) => _engine = engine;
+    internal SlotOwnership(CommandEngine engine) => (_engine, Redirections) = (engine, new HeldRedirections(engine));
 
     /// <summary>Tells clients what becomes of the slots.</summary>
     internal SlotNotices Notices { get; } = new();
 
     /// <summary>How many keys these slots have here.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
+
+    /// <summary>Requests that wait until their clients can be told where to go.</summary>
+    internal HeldRedirections Redirections { get; }
 
     /// <summary>
     /// Slots of this shard that are about so much of it: the last ones, so that the map keeps few ranges. A slot counts as much as a key, which matters where there are few keys. At least one slot
@@ -62,8 +65,10 @@ public sealed class SlotOwnership
         bool isNewMap = view.Map?.Version != before.Map?.Version;
         cluster.Learn(view, monotonicMs);
         Notices.Learned(before, cluster, nowMs);
+        Redirections.Look(nowMs);
         if (!isNewMap)
         {
+            _engine.Waiting.ResumeReady(nowMs);
             return;
         }
 

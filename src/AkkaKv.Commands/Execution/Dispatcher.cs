@@ -92,6 +92,11 @@ internal sealed class Dispatcher
                 _engine.Replication.Diverged();
             }
 
+            if (session.Kind == SessionKind.Normal && _engine.Slots.Redirections.Holds(closed))
+            {
+                return HoldBack(session, new BlockedByMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+            }
+
             if (session.IsFormer && closed.SequenceEqual(ErrorText.ReadOnly))
             {
                 return _engine.LateRequests.SendAway(session);

@@ -7,6 +7,9 @@ namespace AkkaKv.Commands.Execution;
 /// The clients of a server that stops being a master. They came for the master, and most libraries look for another one only when their connection ends; so it does, whoever ordered the change, as
 /// under Redis Sentinel, which sends CLIENT KILL for that.
 /// </summary>
+/// <remarks>
+/// Clients of a cluster are sent on by MOVED, and would lose a request with their connection. Theirs ends only when the news are old: one that has found the shard through the sentinels needs that.
+/// </remarks>
 internal sealed class FormerClients(CommandEngine engine)
 {
     /// <summary>How long somebody may still be told that this server is the master, in milliseconds.</summary>
@@ -47,7 +50,7 @@ internal sealed class FormerClients(CommandEngine engine)
         if (ends)
         {
             _looksUntilMs = nowMs + OldNewsMs;
-            if (_handsOver)
+            if (_handsOver && engine.Cluster is null)
             {
                 engine.LateRequests.Begin(_looksUntilMs);
             }
@@ -65,7 +68,7 @@ internal sealed class FormerClients(CommandEngine engine)
         engine.LateRequests.Cron(nowMs);
         if (nowMs < _looksUntilMs && !_wasMaster)
         {
-            Disconnect(session => session.WantedMaster || (session.IsFormer && nowMs - session.LastInteractionMs >= IdleMs));
+            Disconnect(session => session.WantedMaster || (session.IsFormer && engine.Cluster is null && nowMs - session.LastInteractionMs >= IdleMs));
         }
         else if (_hasFormer)
         {
@@ -74,8 +77,9 @@ internal sealed class FormerClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a client has come since this server became the master, or leaves by itself since it is none.</summary>
-    public bool KnowsRole(ClientSession session) => session.IsFormer || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
+    /// <summary>Whether a client has come since this server became the master, leaves by itself since it is none, or is told the way by MOVED.</summary>
+    public bool KnowsRole(ClientSession session) => session.IsFormer || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
+        || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
     private void Disconnect(Func<ClientSession, bool> isChosen)
     {
@@ -94,7 +98,8 @@ internal sealed class FormerClients(CommandEngine engine)
     /// </summary>
     private bool TryKeep(ClientSession session)
     {
-        if (!engine.LateRequests.Takes(session) || session.Blocked is not (null or BlockedByPause) || (session.Blocked is not null && session.LastCommand!.Has(CommandFlags.Blocking)))
+        if (engine.Cluster is null
+            && (!engine.LateRequests.Takes(session) || session.Blocked is not (null or BlockedByPause) || (session.Blocked is not null && session.LastCommand!.Has(CommandFlags.Blocking))))
         {
             return false;
         }

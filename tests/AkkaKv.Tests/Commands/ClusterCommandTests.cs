@@ -47,6 +47,39 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Line("SPUBLISH foo x"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_former_master_keeps_its_clients_and_sends_them_on_when_its_successor_is_named_or_time_is_over(bool isNamed)
+    {
+        Assert.Equal("OK", _node.Line("SET hello 1"));
+        _node.Replication.IsReplica = true;
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = Other.Host, Port = Other.Port, State = "connect" } };
+        _node.Engine.RoleChanged(_node.NowMs);
+        Assert.Empty(_node.Client.DoMany("SET", "hello", "2"));
+
+        if (isNamed)
+            _node.Engine.Slots.Learn(_node.Engine.Cluster!.View.With(new Shard("a", 1, Other, [Self])), 0, _node.NowMs);
+        else
+            _node.Advance(2_000);
+        Assert.Equal(["(error) MOVED 866 10.0.0.1:7004"], _node.Client.ReceivedText());
+        Assert.Null(_node.Client.CloseReason);
+
+        _node.Advance(5_000);
+        Assert.NotNull(_node.Client.CloseReason);
+    }
+
+    [Fact]
+    public void A_request_to_a_node_that_has_just_started_waits_for_the_map()
+    {
+        ClusterView view = _node.Engine.Cluster!.View;
+        _node.Engine.Cluster = new ClusterState("a", Self);
+        _node.Advance(100);
+        Assert.Empty(_node.Client.DoMany("GET", "foo"));
+        _node.Engine.Slots.Learn(view, 0, _node.NowMs);
+        Assert.Equal(["(error) MOVED 12182 10.0.0.3:7003"], _node.Client.ReceivedText());
+    }
+
     [Fact]
     public void A_shard_without_a_master_stops_the_others_only_if_that_is_wanted()
     {
