@@ -1,47 +1,132 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.EndToEnd.Tests.Shards;
+using AkkaKv.Protocol;
+using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>Libraries that know one server are at work behind the router of three shards, all at once, while each shard's master gives its role away.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class LibrariesOfShardsTests(SharedShards shared)
+/// <summary>Libraries are at work in three shards with a quorum, all at once, while slots move, a master hands over, and masters are killed in the middle of moves.</summary>
+public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     /// <summary>They put keys of several slots into one transaction, and have no prefix for all of them.</summary>
     private static readonly string[] Unfit = ["rq", "sidekiq"];
 
+    private readonly List<TestProcess> _processes = [];
+    private readonly List<ClusterCounter> _counters = [];
+    private LocalCluster _cluster = null!;
+
+    private enum Change
+    {
+        Start,
+        Move,
+        Handover,
+        Death,
+    }
+
+    public async Task InitializeAsync() =>
+        // Deaths are noticed at once; a busy machine must not cause other failovers.
+        _cluster = await LocalCluster.StartShardsAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s");
+
+    public async Task DisposeAsync()
+    {
+        foreach (ClusterCounter counter in _counters)
+            await counter.DisposeAsync();
+        _processes.ForEach(process => process.Dispose());
+        _cluster.Dispose();
+    }
+
     [LibraryTheory]
     [InlineData("router")]
-    public async Task They_go_on_by_themselves_and_no_job_is_lost_or_done_twice(string way)
+    public async Task Plain_libraries_go_on_by_themselves_and_no_planned_change_loses_or_doubles_a_job(string way)
     {
-        int[] ports = [shared.Cluster.RouterPort];
-        Dictionary<string, TestProcess> programs = LibraryAtWork.All.Where(library => !Unfit.Contains(library.Name) && library.WhyMissing() is null)
+        int[] ports = [_cluster.RouterPort];
+        Dictionary<string, TestProcess> programs = Present(LibraryAtWork.All.Where(library => !Unfit.Contains(library.Name)))
             .ToDictionary(library => library.Name, library => library.Start(way, ports));
-        try
+        _processes.AddRange(programs.Values);
+        await using StackExchangeAtWork stackExchange = await StackExchangeAtWork.StartAsync(way, ports);
+        int round = 0;
+        await GoThroughChangesAsync(async change =>
         {
-            await using StackExchangeAtWork stackExchange = await StackExchangeAtWork.StartAsync(way, ports);
-            await AskAllAsync(0, "crash");
-            for (int shard = 0; shard < SharedShards.Count; shard++)
-            {
-                await shared.FailOverAsync(shard);
-                await AskAllAsync(shard + 1, "planned");
-            }
+            bool isPlanned = change is Change.Move or Change.Handover;
+            Task<string?> wrong = stackExchange.GoesOnAsync(Patience);
+            string failures = string.Concat(await Task.WhenAll(programs.Select(async program =>
+                await LibraryAtWork.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure ? $"{program.Key}: {failure}\n{program.Value.Output}" : "")));
+            Assert.True(failures.Length == 0, $"After change {round}, {change}: {failures}");
+            Assert.True(await wrong is null || !isPlanned, await wrong);
+            round++;
+        });
+    }
 
-            async Task AskAllAsync(int round, string kind)
-            {
-                Task<string?> wrong = stackExchange.GoesOnAsync(Patience);
-                string[] failures = await Task.WhenAll(programs.Select(async program =>
-                    await LibraryAtWork.GoOnAsync(program.Value, round, kind, Patience) is { } failure ? $"{program.Key}, after {round} changes: {failure}\n{program.Value.Output}" : ""));
-                Assert.Equal("", string.Concat(failures));
-                Assert.Null(await wrong);
-            }
-        }
-        finally
+    /// <summary>A request that is on its way when its master dies may fail, or be repeated by the library: these are shown, and allowed.</summary>
+    [LibraryTheory]
+    [InlineData("cluster")]
+    public async Task Libraries_of_Redis_Cluster_notice_no_planned_change_and_lose_no_acknowledged_write(string way)
+    {
+        int[] ports = [await MasterAsync(1), await MasterAsync(2), await MasterAsync(3)];
+        _counters.Add(await ClusterCounter.StartStackExchangeAsync(ports));
+        _counters.AddRange(Present(LibraryAtWork.OfClusters).Select(library => ClusterCounter.Start(library, ports)));
+        await GoThroughChangesAsync(change => Task.WhenAll(_counters.Select(async counter =>
         {
-            foreach (TestProcess program in programs.Values)
-                program.Dispose();
+            foreach ((string text, bool isLoss) in await counter.GoesOnAsync(Patience))
+            {
+                string incident = $"{counter.Name} in {way} mode, {change}: {text}";
+                output.WriteLine(incident);
+                Assert.False(isLoss || change is Change.Move or Change.Handover, incident);
+            }
+        })));
+    }
+
+    private IEnumerable<LibraryAtWork> Present(IEnumerable<LibraryAtWork> libraries)
+    {
+        foreach (LibraryAtWork library in libraries)
+        {
+            if (library.WhyMissing() is { } reason)
+                output.WriteLine($"Without {library.Name}: {reason}");
+            else
+                yield return library;
         }
     }
+
+    private async Task GoThroughChangesAsync(Func<Change, Task> check)
+    {
+        await check(Change.Start);
+
+        // Nearly every slot changes its shard, and no shard is ever empty.
+        foreach ((string slots, int shard) in ((string, int)[])[("1-5460", 2), ("5462-10922", 3), ("10924-16383", 1)])
+        {
+            await AdministerAsync("move", $"127.0.0.1:{await MasterAsync(shard)}", slots);
+            await check(Change.Move);
+        }
+
+        await AdministerAsync("drain", $"127.0.0.1:{await MasterAsync(1)}");
+        await check(Change.Handover);
+        await KillInMoveAsync(from: 2, to: 1, firstSlot: 1, killed: 2);
+        await check(Change.Death);
+        await KillInMoveAsync(from: 1, to: 3, firstSlot: 12_000, killed: 3);
+        await check(Change.Death);
+    }
+
+    private static async Task AdministerAsync(params string[] arguments)
+    {
+        using TestProcess command = TestProcess.AkkaKv(["cluster", .. arguments]);
+        Assert.True(await command.EndAsync(Patience) == 0, command.Output);
+    }
+
+    /// <summary>The killed node is started again when it has been replaced, as whatever watches over processes would do.</summary>
+    private async Task KillInMoveAsync(int from, int to, int firstSlot, int killed)
+    {
+        int port = await MasterAsync(killed);
+        int process = await LocalCluster.ProcessIdAsync(port);
+        RespValue target = await RespConnection.OnceAsync(await MasterAsync(to), "CLUSTER", "MYID");
+        Assert.Equal("OK", (await RespConnection.OnceAsync(await MasterAsync(from), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{firstSlot}", $"{firstSlot + 2000}", "NODE", target.Text)).Text);
+        TestProcess.Signal(process, "KILL");
+        await Eventually.TrueAsync("another master", async () => await MasterAsync(killed) != port, Patience);
+        _processes.Add(_cluster.StartAgain(port));
+        await Eventually.TrueAsync("the end of the move", async () =>
+            (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "PLAN")).Items.All(line => !line.Text.Contains("on their way", StringComparison.Ordinal)), Patience);
+    }
+
+    private async Task<int> MasterAsync(int shard) =>
+        int.Parse((await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", $"shard{shard}"))[1].Text, null);
 }

@@ -23,6 +23,20 @@ public sealed record LibraryAtWork(string Name, string Program, string Script, p
         new("phpredis", "php", "clients-at-work/at_work.php", "-r", "exit(class_exists('Redis') ? 0 : 1);"),
     ];
 
+    /// <summary>Those that know Redis Cluster, with the scripts that a <see cref="ClusterCounter"/> drives.</summary>
+    public static IReadOnlyList<LibraryAtWork> OfClusters { get; } =
+    [
+        new("ioredis", "node", "node-clients/counter.mjs"),
+        new("node-redis", "node", "node-clients/counter.mjs"),
+        new("redis-py", "/usr/bin/python3", "clients-at-work/counter.py", "-c", "import redis.cluster"),
+        new("redis-rb", "ruby", "clients-at-work/counter.rb", "-e", "require 'redis/cluster'"),
+        new("phpredis", "php", "clients-at-work/counter.php", "-r", "exit(class_exists('RedisCluster') ? 0 : 1);"),
+        new("predis", "php", "clients-at-work/counter.php", "-r", "require 'Predis/Autoloader.php';"),
+    ];
+
+    /// <summary>Where the script is.</summary>
+    public string ScriptPath => Path.Combine(Folder!, Script);
+
     /// <summary>The reason to skip it; null if it can run here.</summary>
     public string? WhyMissing()
     {
@@ -39,7 +53,7 @@ public sealed record LibraryAtWork(string Name, string Program, string Script, p
     public TestProcess Start(string way, IEnumerable<int> ports)
     {
         string[] name = Script.EndsWith(".mjs", StringComparison.Ordinal) || Script.EndsWith(".py", StringComparison.Ordinal) ? [Name] : [];
-        return TestProcess.Start(Program, [Path.Combine(Folder!, Script), .. name, way, .. ports.Select(port => $"{port}")]);
+        return TestProcess.Start(Program, [ScriptPath, .. name, way, .. ports.Select(port => $"{port}")]);
     }
 
     /// <summary>Waits until its program has done a job that was added from now on. Returns what went wrong; null: nothing did.</summary>
