@@ -17,8 +17,12 @@ internal sealed class ManualMove(AdminSession session)
         var moves = nodes.Where(one => one != target).Select(one => (From: one.Address, Slots: one.Owned(slots))).Where(move => move.Slots.Count > 0).ToList();
         foreach ((HostPort from, List<SlotRange> part) in moves)
             session.Say($"The slots {string.Join(' ', part)} move from {from} to {target.Address}.");
-        if (moves.Count > 0 && !session.MayChange())
+        if (!session.MayChange())
             return;
+
+        // A shard that was drained would give them away again.
+        if (target.SlotCount == 0)
+            await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
         foreach ((HostPort from, List<SlotRange> part) in moves)
             await MoveAsync(from, part, target).ConfigureAwait(false);
         session.Say($"{target.Address} has the slots {string.Join(' ', SlotRange.Join(slots))}.");

@@ -31,6 +31,18 @@ public sealed class LocalPlanTests : IDisposable
         Assert.Equal(ports.Length, ports.Distinct().Count());
     }
 
+    [Theory]
+    [InlineData(16, 2, 500)]
+    [InlineData(100, 64, 500)]
+    [InlineData(100, 2, 5_000)]
+    public void Only_many_shards_on_few_processors_are_watched_more_slowly(int shards, int processors, int downAfterMs)
+    {
+        var options = new LocalOptions(7000, Replicas: 2, Sentinels: 3, DataDir: null, Sets: [], Verbose: false) { Shards = shards, Processors = processors };
+        LocalPlan plan = LocalPlan.Create(options, _directory.FullName);
+        Assert.Equal(downAfterMs, Settings(plan.Processes[^1]).Sentinel.MasterDefaults.DownAfter.TotalMilliseconds);
+        Assert.Equal(downAfterMs / 10, Settings(plan.Processes[1]).Cluster.PulseInterval.TotalMilliseconds);
+    }
+
     [Fact]
     public void The_ports_follow_from_the_base_port()
     {
