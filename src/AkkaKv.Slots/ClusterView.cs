@@ -60,6 +60,7 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
             text.Append(CultureInfo.InvariantCulture, $"|{shard.Name} {shard.Epoch}");
             foreach (var node in shard.Nodes)
                 text.Append(' ').Append(node).Append(node.IsDown ? "!" : "");
+            text.AppendJoin(',', shard.Hostnames);
         }
 
         // FNV-1a.

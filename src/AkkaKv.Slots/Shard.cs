@@ -16,11 +16,18 @@ public sealed record Shard(string Name, long Epoch, ShardNode Master, IReadOnlyL
     /// <summary>The master, then the replicas.</summary>
     public IEnumerable<ShardNode> Nodes => Replicas.Prepend(Master);
 
+    /// <summary>What each of <see cref="Nodes"/> has as <c>cluster-announce-hostname</c>, for clients alone; empty where none of them has one.</summary>
+    public IReadOnlyList<string> Hostnames { get; init; } = [];
+
+    /// <summary>The host name that a node of this address announces; empty: none.</summary>
+    public string HostnameOf(ShardNode node) => Hostnames.Count == 0 ? "" : Nodes.Zip(Hostnames).FirstOrDefault(named => named.First.Id == node.Id).Second ?? "";
+
     /// <summary>Whether a node of this address is one of them.</summary>
     public bool Has(string host, int port) => Nodes.Any(node => node.Port == port && node.Host == host);
 
     /// <inheritdoc/>
-    public bool Equals(Shard? other) => other is not null && (Name, Epoch, Master) == (other.Name, other.Epoch, other.Master) && Replicas.SequenceEqual(other.Replicas);
+    public bool Equals(Shard? other) =>
+        other is not null && (Name, Epoch, Master) == (other.Name, other.Epoch, other.Master) && Replicas.SequenceEqual(other.Replicas) && Hostnames.SequenceEqual(other.Hostnames);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Epoch, Master, Replicas.Count);

@@ -92,6 +92,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 foreach (var shard in m.Shards)
                     SlotMapLayout.Write(writer, shard);
                 writer.Write(m.IsWhole);
+                WriteHostnames(writer, m.Shards);
                 break;
             case MessagePublished m:
                 Write(writer, m.Channel);
@@ -111,6 +112,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Priority);
                 writer.Write(m.MayDiffer);
                 writer.Write(m.Quorum);
+                writer.Write(m.Hostname);
+                writer.Write(m.NodeTimeoutMs);
                 break;
             case KeyspaceAtWork m:
                 writer.Write(m.Host);
@@ -195,15 +198,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             {
                 Knows = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
             },
-            ShardsManifest => new ShardsTold(SlotMapLayout.Read(reader), ReadShards(reader)) { IsWhole = reader.BaseStream.Position < bytes.Length && reader.ReadBoolean() },
+            ShardsManifest => ReadShardsTold(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
                 reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadBoolean(), reader.ReadString(),
                 reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64(), reader.ReadInt32())
             {
-                // Nodes of earlier versions do not say.
-                MayDiffer = reader.BaseStream.Position < bytes.Length && reader.ReadBoolean(),
-                Quorum = reader.BaseStream.Position < bytes.Length ? reader.ReadString() : "",
+                MayDiffer = HasMore(reader) && reader.ReadBoolean(),
+                Quorum = HasMore(reader) ? reader.ReadString() : "",
+                Hostname = HasMore(reader) ? reader.ReadString() : "",
+                NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
             },
             AtWorkManifest => new KeyspaceAtWork(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()),
@@ -221,6 +225,32 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             LeaveAnsweredManifest => new LeaveAnswered((LeaveVerdict)reader.ReadByte()),
             _ => throw new ArgumentException($"Unknown node message '{manifest}'.", nameof(manifest)),
         };
+    }
+
+    /// <summary>What was added to a layout stands at its end: nodes of earlier versions neither write nor read it.</summary>
+    private static bool HasMore(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
+
+    private static void WriteHostnames(BinaryWriter writer, IReadOnlyList<Shard> shards)
+    {
+        foreach (var shard in shards)
+        {
+            writer.Write(shard.Hostnames.Count > 0);
+            foreach (var hostname in shard.Hostnames)
+                writer.Write(hostname);
+        }
+    }
+
+    private static ShardsTold ReadShardsTold(BinaryReader reader)
+    {
+        var (map, shards) = (SlotMapLayout.Read(reader), ReadShards(reader));
+        var isWhole = HasMore(reader) && reader.ReadBoolean();
+        for (var i = 0; i < shards.Length && HasMore(reader); i++)
+        {
+            if (reader.ReadBoolean())
+                shards[i] = shards[i] with { Hostnames = [.. shards[i].Nodes.Select(_ => reader.ReadString())] };
+        }
+
+        return new ShardsTold(map, shards) { IsWhole = isWhole };
     }
 
     /// <summary>A view of many masters is longer than a frame of remoting may be, and says much the same of each.</summary>

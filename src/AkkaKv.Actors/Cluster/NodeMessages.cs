@@ -87,6 +87,12 @@ public sealed record DataNodeStatus(
 
     /// <summary>What it says as a member of a quorum, in the words of INFO's field quorum_standing; empty: the shard has none.</summary>
     public string Quorum { get; init; } = "";
+
+    /// <summary>Its <c>cluster-announce-hostname</c>; empty: it has none.</summary>
+    public string Hostname { get; init; } = "";
+
+    /// <summary>Its <c>cluster-node-timeout</c>, milliseconds; 0: nobody has set it.</summary>
+    public long NodeTimeoutMs { get; init; }
 }
 
 /// <summary>A data node lives, and is too busy to answer PING. Told by a thread that waits for none of that, ever again while it lasts.</summary>

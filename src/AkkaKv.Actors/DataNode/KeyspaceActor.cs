@@ -60,6 +60,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
     private DataNodeStatus? _told;
     private bool _toldOfLeaving;
     private long _toldAt;
+    private long _nodeTimeoutMs;
     private long? _handsOverUntilMs;
 
     /// <summary>Until when an end waits for replicas that do not have everything.</summary>
@@ -482,6 +483,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         {
             MayDiffer = _replication.MayDiffer,
             Quorum = _replication.Quorum.Report?.ToString() ?? "",
+            Hostname = _engine.Settings.Held["cluster-announce-hostname"],
+            NodeTimeoutMs = _nodeTimeoutMs,
         };
         var now = Environment.TickCount64;
         if (status == _told && now - _toldAt < NodeActor.RepeatInterval.TotalMilliseconds)
@@ -518,6 +521,9 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
                 _turn.Limits.Read(_engine.Settings);
                 _turn.Lagging.AddAll(_turn);
                 _replication.ApplyOutputLimit(ClientOutputLimits.Of(_engine.Settings, "slave"));
+                return null;
+            case "cluster-node-timeout" when _settings.HasShards:
+                _nodeTimeoutMs = long.Parse(value, CultureInfo.InvariantCulture);
                 return null;
             case "hz":
                 StartCron();

@@ -259,6 +259,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         if (_slots is not null)
         {
             _growth.Hear(status);
+            _slots.Learn(status);
             _places?.Hear(status, _slots.View, SentinelClock.NowMs);
         }
 
@@ -494,6 +495,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         status.Priority)
     {
         MayDiffer = status.MayDiffer,
+        NodeTimeoutMs = status.NodeTimeoutMs,
         Quorum = QuorumReport.TryRead(status.Quorum),
     };
 

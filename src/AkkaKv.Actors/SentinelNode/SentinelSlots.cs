@@ -23,6 +23,7 @@ internal sealed class SentinelSlots(
 {
     private readonly Queue<SlotEffect> _todo = new();
     private readonly List<SlotEffect> _outbox = [];
+    private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
     private long _acceptedVersion = agreement.AcceptedVersion;
 
@@ -63,8 +64,17 @@ internal sealed class SentinelSlots(
     public void Learn(MasterSummary master)
     {
         var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address.Host, address.Port, master.DownReplicas.Contains(address)));
-        var shard = new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress.Host, master.NodeAddress.Port, master.Status != "ok"), [.. replicas]);
-        Learn(View.With(shard), new ShardsTold(null, [shard]));
+        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress.Host, master.NodeAddress.Port, master.Status != "ok"), [.. replicas]));
+    }
+
+    /// <summary>A data node says by which name clients know it, every second.</summary>
+    public void Learn(DataNodeStatus status)
+    {
+        if (_hostnames.GetValueOrDefault((status.Host, status.Port), "") == status.Hostname)
+            return;
+        _hostnames[(status.Host, status.Port)] = status.Hostname;
+        if (View.Shards.FirstOrDefault(shard => shard.Has(status.Host, status.Port)) is { } own)
+            Learn(own);
     }
 
     /// <summary>What a node has to be told that knows this; null: nothing.</summary>
@@ -87,6 +97,14 @@ internal sealed class SentinelSlots(
     {
         var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);
         Learn(view, new ShardsTold(view.Map, view.Shards) { IsWhole = true });
+    }
+
+    /// <summary>A node that is down has no name: a sentinel that has started since could not know it, and all are to say the same.</summary>
+    private void Learn(Shard shard)
+    {
+        string[] hostnames = [.. shard.Nodes.Select(node => node.IsDown ? "" : _hostnames.GetValueOrDefault((node.Host, node.Port), ""))];
+        var named = shard with { Hostnames = hostnames.Any(name => name.Length > 0) ? hostnames : [] };
+        Learn(View.With(named), new ShardsTold(null, [named]));
     }
 
     private void Learn(ClusterView view, ShardsTold news)

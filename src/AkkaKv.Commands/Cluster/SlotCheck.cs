@@ -212,7 +212,7 @@ internal sealed class SlotCheck(CommandEngine engine)
             master = new ShardNode(link.Host, link.Port);
         }
 
-        string host = engine.Settings.PreferredEndpoint == ClusterEndpointType.Unknown ? "" : master.Host;
+        string? host = engine.Settings.PreferredEndpoint.HostOf(owner, master);
         return Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"MOVED {slot} {host}:{master.Port}"));
     }
 

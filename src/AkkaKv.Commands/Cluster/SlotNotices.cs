@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -8,7 +9,8 @@ namespace AkkaKv.Commands.Cluster;
 /// Tells clients that have asked for it (CLIENT MAINT_NOTIFICATIONS ON) that slots of this node begin to move, which may make them wait a little longer, and where they are afterwards, so that they need not
 /// find it out by errors. go-redis, redis-py and node-redis ask for it by themselves.
 /// </summary>
-public sealed class SlotNotices
+/// <param name="settings">Say by what clients know the nodes.</param>
+public sealed class SlotNotices(ServerSettings settings)
 {
     /// <summary>Numbers from here on are no versions of the slot map.</summary>
     private const long OfFailovers = 1L << 40;
@@ -53,7 +55,7 @@ public sealed class SlotNotices
         if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
             // In the map nothing has changed, and clients take two notices of one number for the same.
-            TellMoved(cluster.Self, OfFailovers + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
+            TellMoved(cluster, OfFailovers + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
         }
     }
 
@@ -86,7 +88,7 @@ public sealed class SlotNotices
             if (moved.Count > 0)
             {
                 _toldAtMs = nowMs;
-                TellMoved(cluster.Self, map.Version, moved);
+                TellMoved(cluster, map.Version, moved);
             }
         }
 
@@ -105,7 +107,7 @@ public sealed class SlotNotices
 
     private bool IsDue(long nowMs) => nowMs - _toldAtMs >= PauseMs;
 
-    private void TellMoved(ShardNode from, long number, List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved) => Tell(reply =>
+    private void TellMoved(ClusterState cluster, long number, List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved) => Tell(reply =>
     {
         reply.Push(3);
         reply.Bulk("SMIGRATED"u8);
@@ -114,11 +116,14 @@ public sealed class SlotNotices
         foreach ((ShardNode to, IReadOnlyList<SlotRange> slots) in moved)
         {
             reply.Array(3);
-            reply.Bulk(from.ToString());
-            reply.Bulk(to.ToString());
+            reply.Bulk(EndpointOf(cluster.Self, cluster.View));
+            reply.Bulk(EndpointOf(to, cluster.View));
             reply.Bulk(string.Join(',', slots));
         }
     });
+
+    private string EndpointOf(ShardNode node, ClusterView view) =>
+        view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own && settings.PreferredEndpoint.HostOf(own, node) is { } host ? $"{node with { Host = host }}" : $"{node}";
 
     private void Tell(Action<ReplyWriter> write)
     {

@@ -10,10 +10,10 @@ public sealed class SlotOwnership
     private readonly CommandEngine _engine;
     private bool _isGivenUp;
 
-    internal SlotOwnership(CommandEngine engine) => (_engine, Redirections) = (engine, new HeldRedirections(engine));
+    internal SlotOwnership(CommandEngine engine) => (_engine, Redirections, Notices) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings));
 
     /// <summary>Tells clients what becomes of the slots.</summary>
-    internal SlotNotices Notices { get; } = new();
+    internal SlotNotices Notices { get; }
 
     /// <summary>How many keys these slots have here.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));

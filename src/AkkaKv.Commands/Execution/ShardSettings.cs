@@ -16,7 +16,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     private static readonly HashSet<string> OfOneNode = new(StringComparer.OrdinalIgnoreCase)
     {
         "replica-announce-ip", "slave-announce-ip", "replica-announce-port", "slave-announce-port", "bind-source-addr", "replica-priority", "slave-priority", "replicaof", "slaveof", "dir", "dbfilename", "logfile", "aclfile",
-        "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file", "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir",
+        "cluster-announce-hostname", "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file", "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir",
     };
 
     private readonly CommandRow[] _rows =

@@ -6,7 +6,7 @@ public enum ClusterEndpointType
     /// <summary>The host that a node announces.</summary>
     Ip,
 
-    /// <summary>The same: a node announces its name or its address, not both.</summary>
+    /// <summary>Its <c>cluster-announce-hostname</c>, if it has one.</summary>
     Hostname,
 
     /// <summary>No host: the client uses the one that it has asked, with the port that it is told.</summary>

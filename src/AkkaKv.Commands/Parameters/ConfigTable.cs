@@ -169,6 +169,8 @@ public static class ConfigTable
             EndpointTypes,
             s => EndpointTypes[(int)s.PreferredEndpoint],
             (s, v) => s.PreferredEndpoint = (ClusterEndpointType)Array.IndexOf(EndpointTypes, v)),
+        HeldText("cluster-announce-hostname", ClusterEndpoints.CheckHostname),
+        HeldNumber("cluster-node-timeout", 0, long.MaxValue),
         YesNo("replica-announced", s => s.ReplicaAnnounced, (s, v) => s.ReplicaAnnounced = v),
         Held("replica-announce-ip", alias: "slave-announce-ip"),
         HeldNumber("replica-announce-port", 0, 65535, alias: "slave-announce-port"),
@@ -269,6 +271,8 @@ public static class ConfigTable
         ["syslog-ident"] = "redis",
         ["syslog-facility"] = "local0",
         ["cluster-enabled"] = "no",
+        ["cluster-announce-hostname"] = "",
+        ["cluster-node-timeout"] = "15000",
     }.Concat(ParametersWithoutEffect.Values).ToDictionary();
 
     /// <summary>The parameter of that name or alias, in any case; null if there is none.</summary>

@@ -9,7 +9,6 @@ namespace AkkaKv.Commands.Parameters;
 internal static class ParametersWithoutEffect
 {
     private const int PortMax = 65535;
-    private const int HostNameMax = 256;
     private const int ScoreMax = 2000;
 
     private static readonly (ConfigParameter Parameter, string Value)[] Table =
@@ -40,13 +39,11 @@ internal static class ParametersWithoutEffect
         // How Redis Cluster finds its nodes and moves them. Here that is decided by the sentinels.
         (HeldYesNo("cluster-allow-replica-migration"), "yes"),
         (HeldNumber("cluster-announce-bus-port", 0, PortMax), "0"),
-        (HeldText("cluster-announce-hostname", CheckHostName), ""),
         (Held("cluster-announce-ip"), ""),
         (HeldNumber("cluster-announce-port", 0, PortMax), "0"),
         (HeldNumber("cluster-announce-tls-port", 0, PortMax), "0"),
         (HeldMemory("cluster-link-sendbuf-limit", 0), "0"),
         (HeldNumber("cluster-migration-barrier", 0, int.MaxValue), "1"),
-        (HeldNumber("cluster-node-timeout", 0, long.MaxValue), "15000"),
         (HeldNumber("cluster-replica-validity-factor", 0, int.MaxValue, alias: "cluster-slave-validity-factor"), "10"),
 
         // What Redis lets change and is always so here.
@@ -85,10 +82,6 @@ internal static class ParametersWithoutEffect
 
     /// <summary>Their values at the start, by name.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Values => Table.Select(row => KeyValuePair.Create(row.Parameter.Name, row.Value));
-
-    private static string? CheckHostName(string text) =>
-        text.Length >= HostNameMax ? $"Hostnames must be less than {HostNameMax} characters"
-        : text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.') ? null : "Hostnames may only contain alphanumeric characters, hyphens or dots";
 
     private static string? CheckScores(string text)
     {

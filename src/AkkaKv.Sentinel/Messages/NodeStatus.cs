@@ -37,4 +37,7 @@ public sealed record NodeStatus(
 
     /// <summary>What it says as a member of a quorum; null: the shard has none.</summary>
     public QuorumReport? Quorum { get; init; }
+
+    /// <summary>Its <c>cluster-node-timeout</c>, which is down-after-milliseconds of its shard while it is the master; 0: nobody has set it.</summary>
+    public long NodeTimeoutMs { get; init; }
 }

@@ -3,6 +3,8 @@ namespace AkkaKv.Sentinel;
 /// <summary>Takes in what an instance says about itself, by INFO or by its own message.</summary>
 internal sealed class InstanceReports(MonitorState monitor, FailoverMachine failover)
 {
+    private long _nodeTimeoutMs;
+
     public void OnInfo(WatchedInstance instance, string text)
     {
         instance.InfoText = text;
@@ -14,6 +16,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         if (status.Address == monitor.Master.Address || (status.RunId.Length > 0 && status.RunId == monitor.Master.RunId))
         {
             monitor.Master.StatusAt = monitor.Now;
+            TakeNodeTimeout(Math.Min(status.NodeTimeoutMs, int.MaxValue));
             Apply(monitor.Master, InfoReport.From(status), monitor.Now);
             return;
         }
@@ -34,6 +37,18 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             if (isMeant && atWork.ForMs <= monitor.Settings.StuckAfterMs)
                 instance.Link.IsAtWork();
         }
+    }
+
+    /// <summary>Only when it has changed, so that SENTINEL SET holds until then. It is not written down: the master says it every second.</summary>
+    private void TakeNodeTimeout(long timeoutMs)
+    {
+        if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)
+            return;
+        _nodeTimeoutMs = timeoutMs;
+        if (timeoutMs == monitor.Settings.DownAfterMs)
+            return;
+        monitor.Settings = monitor.Settings with { DownAfterMs = timeoutMs };
+        monitor.Event(EventLevel.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
     }
 
     private void MeetReplica(InstanceAddress address)

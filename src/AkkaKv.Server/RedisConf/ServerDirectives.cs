@@ -109,7 +109,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "daemonize" or "pidfile" when words.Count == 1:
                 TakeProcess(directive);
                 return Parameter(directive);
-            case "cluster-config-file" or "cluster-port" or "cluster-node-timeout" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port" when words.Count == 1:
+            case "cluster-config-file" or "cluster-port" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port" when words.Count == 1:
                 return Show(ConfigTable.Find(directive.Name)!, words[0]);
             case "tls-cluster" when words.Count == 1:
                 return ConfigTable.Find(directive.Name)!.CheckAsRedis(words[0]);

@@ -117,6 +117,21 @@ public class DetectionTests
         Assert.Contains(SdownMaster, probe.Events);
     }
 
+    [Fact]
+    public void The_node_timeout_of_a_master_is_its_down_after_until_somebody_sets_another()
+    {
+        var probe = new MonitorProbe().Connect();
+        var status = new NodeStatus(MonitorProbe.Master, "aaaa", InstanceRole.Master, null, false, 0, 0, 100);
+        Assert.Equal(1000, After(status));
+        Assert.Equal(1000, After(status with { Address = new InstanceAddress("127.0.0.1", 7002), RunId = "bbbb", NodeTimeoutMs = 3000 }));
+        Assert.Equal(5000, After(status with { NodeTimeoutMs = 5000 }));
+        probe.Feed(new SettingsChanged(probe.Monitor.Settings with { DownAfterMs = 700 }, "down-after-milliseconds", "700"));
+        Assert.Equal(700, After(status with { NodeTimeoutMs = 5000 }));
+        Assert.Equal(int.MaxValue, After(status with { NodeTimeoutMs = long.MaxValue }));
+
+        long After(NodeStatus told) => probe.Feed(new NodeStatusArrived(told)).Monitor.Settings.DownAfterMs;
+    }
+
     [Theory]
     [InlineData(3L, true)]
     [InlineData(0L, false)]

@@ -50,7 +50,6 @@ internal static class ClusterCommands
         }
 
         ReplyWriter reply = context.Reply;
-        bool isHostTold = IsHostTold(context);
         var ranges = cluster.View.Map!.Shards.SelectMany(name => cluster.View.Map.RangesOf(name).Select(range => (Shard: cluster.View.Find(name)!, Range: range)))
             .OrderBy(owned => owned.Range.First).ToList();
         reply.Array(ranges.Count);
@@ -62,27 +61,7 @@ internal static class ClusterCommands
             reply.Integer(range.Last);
             foreach (ShardNode node in nodes)
             {
-                reply.Array(4);
-                if (isHostTold)
-                {
-                    reply.Bulk(node.Host);
-                }
-                else
-                {
-                    reply.NullBulk();
-                }
-
-                reply.Integer(node.Port);
-                reply.Bulk(node.Id);
-                if (isHostTold)
-                {
-                    reply.Map(0);
-                    continue;
-                }
-
-                reply.Map(1);
-                reply.Bulk("ip"u8);
-                reply.Bulk(node.Host);
+                WriteEndpoint(reply, context.Engine.Settings.PreferredEndpoint, shard, node);
             }
         }
     }
@@ -112,7 +91,8 @@ internal static class ClusterCommands
             reply.Array(1 + shard.Replicas.Count);
             foreach (ShardNode node in shard.Nodes)
             {
-                reply.Map(7);
+                string hostname = shard.HostnameOf(node);
+                reply.Map(hostname.Length > 0 ? 8 : 7);
                 reply.Bulk("id"u8);
                 reply.Bulk(node.Id);
                 reply.Bulk("port"u8);
@@ -120,7 +100,13 @@ internal static class ClusterCommands
                 reply.Bulk("ip"u8);
                 reply.Bulk(node.Host);
                 reply.Bulk("endpoint"u8);
-                reply.Bulk(IsHostTold(context) ? node.Host : "");
+                reply.Bulk(context.Engine.Settings.PreferredEndpoint.HostOf(shard, node) ?? "");
+                if (hostname.Length > 0)
+                {
+                    reply.Bulk("hostname"u8);
+                    reply.Bulk(hostname);
+                }
+
                 reply.Bulk("role"u8);
                 reply.Bulk(node == shard.Master ? "master"u8 : "replica"u8);
                 reply.Bulk("replication-offset"u8);
@@ -264,7 +250,36 @@ internal static class ClusterCommands
         }
     }
 
-    private static bool IsHostTold(CommandContext context) => context.Engine.Settings.PreferredEndpoint != ClusterEndpointType.Unknown;
+    /// <summary>A node in CLUSTER SLOTS: where clients are to go, and behind its id what else it is known by.</summary>
+    private static void WriteEndpoint(ReplyWriter reply, ClusterEndpointType preferred, Shard shard, ShardNode node)
+    {
+        reply.Array(4);
+        if (preferred.HostOf(shard, node) is { } host)
+        {
+            reply.Bulk(host);
+        }
+        else
+        {
+            reply.NullBulk();
+        }
+
+        reply.Integer(node.Port);
+        reply.Bulk(node.Id);
+        bool addsAddress = preferred != ClusterEndpointType.Ip;
+        string hostname = preferred == ClusterEndpointType.Hostname ? "" : shard.HostnameOf(node);
+        reply.Map((addsAddress ? 1 : 0) + (hostname.Length > 0 ? 1 : 0));
+        if (addsAddress)
+        {
+            reply.Bulk("ip"u8);
+            reply.Bulk(node.Host);
+        }
+
+        if (hostname.Length > 0)
+        {
+            reply.Bulk("hostname"u8);
+            reply.Bulk(hostname);
+        }
+    }
 
     private static void SetReadsReplicas(CommandContext context, bool reads)
     {

@@ -60,8 +60,9 @@ internal static class ClusterText
     {
         bool isMaster = node == shard.Master;
         string flags = (node.Id == cluster.Self.Id ? "myself," : "") + (isMaster ? "master" : "slave") + (node.IsDown ? ",fail" : "");
+        string hostname = shard.HostnameOf(node) is { Length: > 0 } name ? $",{name}" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.Id} {node.Host}:{node.Port}@0 {flags} {(isMaster ? "-" : shard.Master.Id)} 0 0 {Math.Max(cluster.View.Map!.Version, shard.Epoch)} {(node.IsDown ? "disconnected" : "connected")}");
+            $"{node.Id} {node.Host}:{node.Port}@0{hostname} {flags} {(isMaster ? "-" : shard.Master.Id)} 0 0 {Math.Max(cluster.View.Map!.Version, shard.Epoch)} {(node.IsDown ? "disconnected" : "connected")}");
     }
 }
