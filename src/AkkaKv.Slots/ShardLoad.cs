@@ -8,4 +8,7 @@ public sealed record ShardLoad(string ShardName, long Bytes, long CommandsPerSec
 {
     /// <summary>The shard is to have no slots any more.</summary>
     public bool Leaves { get; init; }
+
+    /// <summary>It was asked for a part of its load, and has found no slots that would help: nearly all of that is one slot's.</summary>
+    public bool IsIndivisible { get; init; }
 }

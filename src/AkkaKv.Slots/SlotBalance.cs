@@ -4,7 +4,11 @@ namespace AkkaKv.Slots;
 /// <param name="From">The shard that has too much.</param>
 /// <param name="To">The shard that has too little.</param>
 /// <param name="Fraction">How much of its own the first one is to give away, above 0; 1: everything.</param>
-public sealed record ShareToMove(string From, string To, double Fraction);
+public sealed record ShareToMove(string From, string To, double Fraction)
+{
+    /// <summary>Of what that is a part; null: of its slots, whatever they hold.</summary>
+    public LoadWeights? Weights { get; init; }
+}
 
 /// <summary>
 /// What to move so that a cluster arranges itself: everything from shards that leave, a share to shards that are new, and then as much as makes memory and commands even, where there is so much of them
@@ -31,9 +35,10 @@ public static class SlotBalance
             return PlanLeaving(map, leaving, staying);
         var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond));
         var hasLoad = all.Bytes >= BytesMin || all.CommandsPerSecond >= CommandsPerSecondMin;
+        staying.RemoveAll(load => load.IsIndivisible);
         if (staying.Exists(load => newcomers.Contains(load.ShardName)))
-            return PlanEven([.. staying.Select(load => (load, LoadOf(load, map, all, withSlots: true)))], newcomers);
-        return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => (load, LoadOf(load, map, all, withSlots: false)))], newcomers) : null;
+            return PlanEven([.. staying.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
+        return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers) : null;
     }
 
     /// <summary>Whether a newcomer has had its share.</summary>
@@ -48,7 +53,7 @@ public static class SlotBalance
         return new ShareToMove(leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
     }
 
-    private static ShareToMove? PlanEven(List<(ShardLoad Load, double Share)> shards, IReadOnlySet<string> newcomers)
+    private static ShareToMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
     {
         if (shards.Count < 2)
             return null;
@@ -60,21 +65,20 @@ public static class SlotBalance
 
         // Neither may be on the other side of the average afterwards.
         var amount = Math.Min(most.Share - average, average - least.Share);
-        return isUneven && amount > 0 ? new ShareToMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) : null;
+        return isUneven && amount > 0 ? new ShareToMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights } : null;
     }
 
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);
 
-    /// <summary>How much of all that the cluster has and does is a shard's, from 0 to 1.</summary>
-    private static double LoadOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
+    /// <summary>How much of all that the cluster has and does is a shard's, from 0 to 1, and what that consists of.</summary>
+    private static (ShardLoad Load, double Share, LoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
-        var shares = new List<double>();
-        if (withSlots)
-            shares.Add((double)SlotsOf(map, load) / KeySlot.Count);
-        if (all.Bytes >= BytesMin)
-            shares.Add((double)load.Bytes / all.Bytes);
-        if (all.CommandsPerSecond >= CommandsPerSecondMin)
-            shares.Add((double)load.CommandsPerSecond / all.CommandsPerSecond);
-        return shares.Average();
+        var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);
+        var slots = withSlots ? (double)SlotsOf(map, load) / KeySlot.Count : 0;
+        var bytes = withBytes ? (double)load.Bytes / all.Bytes : 0;
+        var commands = withCommands ? (double)load.CommandsPerSecond / all.CommandsPerSecond : 0;
+        var sum = slots + bytes + commands;
+        var kinds = (withSlots ? 1 : 0) + (withBytes ? 1 : 0) + (withCommands ? 1 : 0);
+        return (load, sum / kinds, bytes + commands > 0 ? new LoadWeights(slots / sum, bytes / sum, commands / sum) : null);
     }
 }

@@ -44,6 +44,9 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
         _withoutShare.RemoveWhere(name => SlotBalance.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
+            // Few slots are a share, too, if they have enough to do.
+            if (map.Moves.Count == 0 && KnowsAll(view, known))
+                _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));
             _unevenSince = null;
             return null;
         }
@@ -68,13 +71,15 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
         foreach (var move in map.Moves)
             yield return $"{move.Slots.Sum(range => range.Count)} slots are on their way from {move.From} to {move.To}";
         var known = KnownLoads(view, now);
+        foreach (var load in known.Where(one => one.IsIndivisible))
+            yield return $"{load.ShardName} keeps more than its share: nearly all of that is one slot's";
         if (map.Moves.Count > 0 || FindShare(map, view, known, now) is not { } share)
             yield break;
         var when = IsLeaving(share, known) ? "now"
             : !IsOn ? "not before balance is yes again"
             : _withoutShare.Count > 0 ? "in a few seconds"
             : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
-        yield return string.Create(CultureInfo.InvariantCulture, $"{share.From} gives {share.Fraction * 100:0} % of its slots to {share.To}: {when}");
+        yield return string.Create(CultureInfo.InvariantCulture, $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
     }
 
     private static bool IsLeaving(ShareToMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
@@ -86,8 +91,10 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
     ];
 
     /// <summary>Who does not know everybody knows nothing about the average.</summary>
+    private bool KnowsAll(ClusterView view, List<ShardLoad> known) => !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
+
     private ShareToMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>
-        view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched)
+        !KnowsAll(view, known)
             ? null
             : SlotBalance.Plan(map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 

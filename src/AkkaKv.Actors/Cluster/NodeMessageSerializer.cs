@@ -150,12 +150,20 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(load.Bytes);
                 writer.Write(load.CommandsPerSecond);
                 writer.Write(load.Leaves);
+                writer.Write(load.IsIndivisible);
                 break;
             case ShareAsked { Share: var share } m:
                 writer.Write(share.From);
                 writer.Write(share.To);
                 writer.Write(share.Fraction);
                 writer.Write(m.Version);
+                if (share.Weights is { } weights)
+                {
+                    writer.Write(weights.Slots);
+                    writer.Write(weights.Bytes);
+                    writer.Write(weights.Commands);
+                }
+
                 break;
             case PlaceTold m:
                 writer.Write(m.ShardName);
@@ -217,8 +225,12 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()),
             OtherClusterManifest => new OtherCluster(reader.ReadInt32()),
             SlotChangeManifest => new SlotChangeAsked(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),
-            ShardLoadManifest => new ShardLoadTold(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64()) { Leaves = reader.ReadBoolean() }),
-            ShareManifest => new ShareAsked(new ShareToMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64()),
+            ShardLoadManifest => new ShardLoadTold(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64())
+            {
+                Leaves = reader.ReadBoolean(),
+                IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
+            }),
+            ShareManifest => ReadShareAsked(reader),
             PlaceManifest => new PlaceTold(reader.ReadString(), ReadNodes(reader)),
             QuorumNodesManifest => new QuorumNodesTold(reader.ReadString(), reader.ReadString()),
             LeaveAskedManifest => new LeaveAsked(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
@@ -251,6 +263,12 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
 
         return new ShardsTold(map, shards) { IsWhole = isWhole };
+    }
+
+    private static ShareAsked ReadShareAsked(BinaryReader reader)
+    {
+        var (share, version) = (new ShareToMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
+        return new ShareAsked(share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
     /// <summary>A view of many masters is longer than a frame of remoting may be, and says much the same of each.</summary>

@@ -13,6 +13,7 @@ internal sealed class SlotMover
     private const long TellLoadEveryMs = 2_000;
 
     private readonly MoveHost _host;
+    private readonly ShareGiver _giver;
     private readonly List<SlotMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
     private long _askAt;
@@ -23,6 +24,7 @@ internal sealed class SlotMover
     public SlotMover(MoveHost host)
     {
         _host = host;
+        _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
         host.Ended = () => host.Later(0, BeginNext);
     }
 
@@ -34,6 +36,9 @@ internal sealed class SlotMover
     private ClusterState Cluster => _host.Engine.Cluster!;
 
     private SlotTransfer? Current => _transfers.Count > 0 && !_transfers[^1].IsOver ? _transfers[^1] : null;
+
+    /// <summary>The version of the slot map, while this is a master that moves nothing.</summary>
+    private long? VersionAtRest => _host.Engine.Replication.IsReplica || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>Whether a slot is on its way, or waits for its turn.</summary>
     public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(move => move.Has(slot));
@@ -78,10 +83,8 @@ internal sealed class SlotMover
     /// <summary>The sentinels want the load to be even: a part of this master's slots goes to another shard.</summary>
     public void GiveAway(ShareToMove share, long mapVersion)
     {
-        if (share.From != Cluster.ShardName || _host.Engine.Replication.IsReplica || Cluster.View.Map?.Version != mapVersion || Current is not null)
-            return;
-        if (_host.Engine.Slots.Choose(share.Fraction) is { Count: > 0 } slots)
-            Move([(slots, share.To)]);
+        if (share.From == Cluster.ShardName && mapVersion == VersionAtRest)
+            _giver.Give(share, mapVersion);
     }
 
     /// <summary>Ends what is not decided yet.</summary>
@@ -102,6 +105,7 @@ internal sealed class SlotMover
     /// <summary>To be called several times a second.</summary>
     public void Cron()
     {
+        _giver.Cron(VersionAtRest);
         if (_host.Engine.Replication.IsReplica)
         {
             _waiting.Clear();
@@ -113,7 +117,7 @@ internal sealed class SlotMover
         if (Now >= _loadAt)
         {
             _loadAt = Now + TellLoadEveryMs;
-            _host.TellLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving });
+            _host.TellLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
         }
 
         Current?.Tick();

@@ -59,7 +59,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
         TakeOptions();
         if (_sharing.Hear(load, view, now) is not { } share)
             return null;
-        log.Info("{0} is asked to give {1:P0} of its slots to {2}", share.From, share.Fraction, share.To);
+        log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
         return new ShareAsked(share, view.Map!.Version);
     }
 

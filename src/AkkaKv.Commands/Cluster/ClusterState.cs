@@ -46,6 +46,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Slots that are on their way here; null: none.</summary>
     internal SlotImport? Import { get; private set; }
 
+    /// <summary>What is found out about the load of each slot; null, as mostly: nobody wants to know.</summary>
+    internal SlotSurvey? Survey { get; set; }
+
     /// <summary>Whether there are slots of which requests wait; mostly not.</summary>
     public bool HoldsAny { get; private set; }
 

@@ -26,6 +26,9 @@ internal sealed class ForeignKeys(CommandEngine engine)
     /// <summary>Whether there may be any; mostly not, and then nobody has to look.</summary>
     public bool Any { get; private set; } = true;
 
+    /// <summary>Whether keys that are out of date still take memory.</summary>
+    public bool IsRemoving => Any && _isRemoving;
+
     /// <summary>The slot map has changed, or keys begin to come.</summary>
     public void LookAgain() => (_isNews, Any) = (true, true);
 

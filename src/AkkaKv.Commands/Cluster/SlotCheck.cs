@@ -100,6 +100,11 @@ internal sealed class SlotCheck(CommandEngine engine)
             return Awaited;
         }
 
+        if (cluster.Survey is { } survey)
+        {
+            survey.Commands[slots.First]++;
+        }
+
         // Messages of a shard reach its replicas, too.
         bool mayRead = (session.ReadsReplicas && !isChanging) || row.Has(CommandFlags.PubSub);
         return !engine.Replication.IsReplica || session.IsRouted || mayRead ? default : Moved(cluster, slots.First);

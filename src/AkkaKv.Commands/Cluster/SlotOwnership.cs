@@ -21,37 +21,40 @@ public sealed class SlotOwnership
     /// <summary>Requests that wait until their clients can be told where to go.</summary>
     internal HeldRedirections Redirections { get; }
 
-    /// <summary>
-    /// Slots of this shard that are about so much of it: the last ones, so that the map keeps few ranges. A slot counts as much as a key, which matters where there are few keys. At least one slot
-    /// stays, unless everything is to go.
-    /// </summary>
+    /// <summary>Slots that are so much of this shard. A slot counts as much as a key, which matters where there are few keys.</summary>
     public IReadOnlyList<SlotRange> Choose(double fraction)
     {
-        if (_engine.Cluster is not { View.Map: { } map } cluster)
-        {
-            return [];
-        }
-
-        List<int> owned = [.. Enumerable.Range(0, KeySlot.Count).Where(slot => cluster.Owns(slot) && map.MoveOf(slot) is null)];
-        double keys = owned.Sum(_engine.ForeignKeys.CountOf);
-        var chosen = new List<SlotRange>();
-        double sum = 0;
-        for (int i = owned.Count - 1; i >= (fraction < 1 ? 1 : 0) && (sum < fraction || fraction >= 1); i--)
-        {
-            int slot = owned[i];
-            sum += (1 + _engine.ForeignKeys.CountOf(slot)) / (owned.Count + keys);
-            if (chosen.Count > 0 && chosen[0].First == slot + 1)
-            {
-                chosen[0] = chosen[0] with { First = slot };
-            }
-            else
-            {
-                chosen.Insert(0, new SlotRange(slot, slot));
-            }
-        }
-
-        return chosen;
+        List<int> owned = GetMovable();
+        double all = owned.Count + owned.Sum(_engine.ForeignKeys.CountOf);
+        return SlotChoice.AtLeast(owned, slot => (1 + _engine.ForeignKeys.CountOf(slot)) / all, fraction);
     }
+
+    /// <summary>Begins to find out what each slot has of the load. False while keys that have gone elsewhere still take memory: it is less than the sentinels think.</summary>
+    public bool TryBeginSurvey()
+    {
+        if (_engine.ForeignKeys.IsRemoving)
+        {
+            return false;
+        }
+
+        _engine.Cluster!.Survey = new SlotSurvey(_engine.Store);
+        return true;
+    }
+
+    /// <summary>Slots that are about so much of this shard's load, by the survey; empty: none would help. Null: not all keys were looked at yet.</summary>
+    public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
+    {
+        if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
+        {
+            return null;
+        }
+
+        List<int> owned = GetMovable();
+        return SlotChoice.About(owned, weights.OfSlots(owned, survey.Bytes, survey.Commands), fraction);
+    }
+
+    /// <summary>Nothing is counted any more.</summary>
+    public void EndSurvey() => _engine.Cluster!.Survey = null;
 
     /// <summary>There is a newer slot map, or a shard has another master.</summary>
     public void Learn(ClusterView view, long monotonicMs, long nowMs)
@@ -123,6 +126,9 @@ public sealed class SlotOwnership
 
         return false;
     }
+
+    private List<int> GetMovable() =>
+        _engine.Cluster is { View.Map: { } map } cluster ? [.. Enumerable.Range(0, KeySlot.Count).Where(slot => cluster.Owns(slot) && map.MoveOf(slot) is null)] : [];
 
     private bool HasWhatOthersNeed() => _engine.Cluster is { View.Map: { } map } cluster
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)

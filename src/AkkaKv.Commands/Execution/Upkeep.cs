@@ -36,6 +36,7 @@ internal sealed class Upkeep(CommandEngine engine)
         Reclaim,
         ForgetCachedKeys,
         RemoveForeignKeys,
+        SurveySlots,
     }
 
     /// <summary>A client's request is executed.</summary>
@@ -145,6 +146,8 @@ internal sealed class Upkeep(CommandEngine engine)
                 return true;
             case Job.RemoveForeignKeys:
                 return engine.ForeignKeys.RemoveSome(nowMs);
+            case Job.SurveySlots when engine.Cluster?.Survey is { } survey:
+                return survey.LookAtSome();
             default:
                 return false;
         }

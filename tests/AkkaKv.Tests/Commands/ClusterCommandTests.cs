@@ -112,6 +112,41 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_host_name_stands_beside_the_address_or_in_its_place()
+    {
+        ClusterState cluster = _node.Engine.Cluster!;
+        cluster.Learn(cluster.View.With(cluster.View.Find("c")! with { Hostnames = ["c.example", ""] }));
+        string id = cluster.View.Find("c")!.Master.Id;
+        Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Line("GET foo"));
+        Assert.Contains($"[\"10.0.0.3\", (integer) 7003, \"{id}\", [\"hostname\", \"c.example\"]]", _node.Line("CLUSTER SLOTS"), StringComparison.Ordinal);
+        Assert.Contains("10.0.0.3:7003@0,c.example master", _node.Line("CLUSTER NODES"), StringComparison.Ordinal);
+
+        Assert.Equal("OK", _node.Line("CONFIG SET cluster-preferred-endpoint-type hostname"));
+        Assert.Equal("(error) MOVED 12182 c.example:7003", _node.Line("GET foo"));
+        Assert.Equal("(error) MOVED 7365 10.0.0.2:7002", _node.Line("GET c"));
+        Assert.Contains($"[\"c.example\", (integer) 7003, \"{id}\", [\"ip\", \"10.0.0.3\"]]", _node.Line("CLUSTER SLOTS"), StringComparison.Ordinal);
+        Assert.Contains("\"ip\", \"10.0.0.3\", \"endpoint\", \"c.example\", \"hostname\", \"c.example\"", _node.Line("CLUSTER SHARDS"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_master_gives_away_the_slots_that_have_its_memory_or_its_commands()
+    {
+        // The slots are 866, 3300 and 5061.
+        _node.Do("SET", "hello", new string('x', 400_000));
+        _node.Do("SET", "b", new string('x', 300_000));
+        _node.Do("SET", "bar", "1");
+        Assert.True(_node.Engine.Slots.TryBeginSurvey());
+        Assert.Null(_node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));
+        foreach (string key in (string[])["bar", "bar", "hello", "hello", "hello"])
+            _node.Do("STRLEN", key);
+        _node.Advance(100);
+
+        Assert.Equal([new SlotRange(3300, 5460)], _node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));
+        Assert.Equal([new SlotRange(5061, 5460)], _node.Engine.Slots.Choose(0.4, new LoadWeights(0, 0, 1)));
+        Assert.Equal([], _node.Engine.Slots.Choose(0.2, new LoadWeights(0, 0, 1)));
+    }
+
+    [Fact]
     public void A_node_that_is_never_to_be_promoted_says_so_to_the_sentinels()
     {
         _node.Replication.IsReplica = true;

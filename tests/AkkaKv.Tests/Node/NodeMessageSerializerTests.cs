@@ -17,6 +17,10 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), false, "10.0.0.2", 6380, true, long.MaxValue, 100),
         new DataNodeStatus("::1", 1, "", true, "", 0, false, 0, 0),
         new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), true, "", 0, false, 5, 100) { MayDiffer = true, Quorum = "epoch=3,whole=1,name=10.0.0.1:6379,members=10.0.0.1:6379 10.0.0.2:6379" },
+        new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Hostname = "db-1.example", NodeTimeoutMs = 5_000 },
+        new ShardLoadTold(new ShardLoad("shard1", 1L << 40, 30_000) { IsIndivisible = true }),
+        new ShareAsked(new ShareToMove("shard1", "shard2", 0.25), 7),
+        new ShareAsked(new ShareToMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
         new MasterChanged("mymaster", "db-1.example", 65535, 42),
         new MasterLeaves("mymaster"),
         new SentinelViewAsked(),
@@ -49,13 +53,15 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void What_is_told_of_shards_comes_back()
     {
         var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380, IsDown: true)]);
-        var told = new ShardsTold(SlotMap.Even(["shard1", "shard2"]), [shard, shard with { Name = "shard2", Replicas = [] }]);
+        var told = new ShardsTold(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
         var back = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
         Assert.Equal(told.Map, back.Map);
         Assert.Equal(told.Shards, back.Shards);
         Assert.False(back.IsWhole);
         Assert.True(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
-        Assert.False(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told)[..^1], _serializer.Manifest(told))).IsWhole); // an earlier version does not say
+        var plain = new ShardsTold(told.Map, [shard]) { IsWhole = true };
+        var ofEarlierVersion = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
+        Assert.Equal((false, shard), (ofEarlierVersion.IsWhole, ofEarlierVersion.Shards.Single()));
         var place = new PlaceTold("shard3", [shard.Master, new ShardNode("::1", 6380)]);
         var placed = Assert.IsType<PlaceTold>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
         Assert.Equal("shard3", placed.ShardName);
