@@ -94,7 +94,16 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     public bool IsClosed => Volatile.Read(ref _closed) != 0;
 
     /// <summary>Bytes waiting to be sent. Approximate when read from another thread.</summary>
-    public long UnsentBytes { get { lock (_sendLock) return _queued.Length + _sending.Length; } }
+    public long UnsentBytes
+    {
+        get
+        {
+            if (!Volatile.Read(ref _sendInProgress))
+                return 0;
+            lock (_sendLock)
+                return _queued.Length + _sending.Length;
+        }
+    }
 
     /// <summary>The receive buffer; unread input stands in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
     protected byte[] Buffer { get; private set; } = [];

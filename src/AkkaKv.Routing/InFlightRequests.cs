@@ -96,6 +96,8 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     /// </summary>
     public Refusal TakeBackIfRefused(ReadOnlySpan<byte> reply, long now)
     {
+        if (_refusedTransaction == 0 && reply is not [(byte)'-', ..])
+            return Refusal.None;
         if (client.IsInReply || !Expected.TryPeek(out var expected) || expected.IsIntroduction || expected.Kept == 0)
             return Refusal.None;
         var isBehindRefused = expected.Transaction != 0 && expected.Transaction == _refusedTransaction;

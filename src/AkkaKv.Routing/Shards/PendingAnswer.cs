@@ -12,17 +12,21 @@ internal sealed class PendingAnswer
 
     private byte[] _short = [];
     private int _shortLength;
-    private byte[]?[] _parts = [];
+    private OutputBuffer? _early;
+    private byte[]?[]? _parts;
     private int _missing;
 
-    /// <summary>What has come before its turn.</summary>
-    public OutputBuffer Early { get; } = new();
+    /// <summary>What has come before its turn. Most answers never need it, and looking at it would cost each a miss of the cache.</summary>
+    public OutputBuffer Early => _early ??= new OutputBuffer();
+
+    /// <summary>Whether there is something in <see cref="Early"/>.</summary>
+    public bool HasEarly => _early is { IsEmpty: false };
 
     /// <summary>What <see cref="EndShort"/> was given.</summary>
     public ReadOnlySpan<byte> Short => _short.AsSpan(0, _shortLength);
 
     /// <summary>The client gets a shard's reply as it is, and nothing of it is kept yet.</summary>
-    public bool IsPlain => !IsJoined && !IsMuted && Whole is null && Early.IsEmpty;
+    public bool IsPlain => !IsJoined && !IsMuted && Whole is null && !HasEarly;
 
     /// <summary>Its request is a plain one that came together with the one before it, and went to this shard; null: nothing is to wait for it.</summary>
     public ShardLane? ComesSoonFrom { get; set; }
@@ -34,7 +38,7 @@ internal sealed class PendingAnswer
     public bool IsMuted { get; private set; }
 
     /// <summary>It is made of the replies of several shards, or of one that has to be changed.</summary>
-    public bool IsJoined => _parts.Length > 0;
+    public bool IsJoined => _parts is { Length: > 0 };
 
     /// <summary>How the parts become one.</summary>
     public JoinBy Join { get; private set; }
@@ -51,9 +55,9 @@ internal sealed class PendingAnswer
     /// <summary>Begins anew, for a reply of one shard.</summary>
     public void Begin(bool isMuted)
     {
-        Early.Clear();
+        _early?.Clear();
         (_shortLength, ComesSoonFrom) = (0, null);
-        (IsComplete, IsMuted, _parts, Places, Cursor) = (false, isMuted, [], null, null);
+        (IsComplete, IsMuted, _parts, Places, Cursor) = (false, isMuted, null, null, null);
     }
 
     /// <summary>Begins anew, for the replies of several shards.</summary>
@@ -91,7 +95,7 @@ internal sealed class PendingAnswer
     /// <summary>One of the parts is whole.</summary>
     public void EndPart(int part, byte[] reply)
     {
-        _parts[part] = reply;
+        _parts![part] = reply;
         if (--_missing > 0)
             return;
         if (Cursor is { } cursor)

@@ -169,9 +169,9 @@ internal sealed class ShardedReplies(ShardedSession session)
     {
         while (_order.TryPeek(out var answer))
         {
-            if (answer.IsMuted)
+            if (answer is { HasEarly: true, IsMuted: true })
                 answer.Early.Clear();
-            else if (!answer.Early.IsEmpty)
+            else if (answer.HasEarly)
             {
                 _isPartSent = !answer.IsComplete;
                 answer.Early.MoveJoinedTo(ToClient);

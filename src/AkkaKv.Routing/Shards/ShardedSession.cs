@@ -96,12 +96,16 @@ public sealed class ShardedSession
         _isAtWork = true;
         _batch.Clear();
         var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
+        var resting = _map() is { Moves.Count: 0 } map ? map : null;
         for (var i = 0; i < _batch.Count && !_isClosing; i++)
         {
-            if (WebRequest.Begins(_batch[i][0]))
+            var request = _batch[i];
+            if (resting is not null && TrySendPlain(request, resting, isPipelined: i > 0))
+                continue;
+            if (WebRequest.Begins(request[0]))
                 EndClient();
-            else if (_held.Count > 0 || !TrySend(_batch[i], isPipelined: i > 0))
-                Hold(_batch[i]);
+            else if (_held.Count > 0 || !TrySend(request))
+                Hold(request);
         }
 
         if (status == ParseStatus.Error && !_isClosing)
@@ -274,7 +278,7 @@ public sealed class ShardedSession
     }
 
     /// <summary>Sends a request to where it belongs. False: it has to wait, and so has everything behind it.</summary>
-    private bool TrySend(in Arguments request, bool isPipelined = false)
+    private bool TrySend(in Arguments request)
     {
         if (_replies.Awaited is not null || _map() is not { } map || Moved.Precede(map))
             return false;
@@ -292,7 +296,7 @@ public sealed class ShardedSession
         var spread = _places.Find(request, _keys);
         var slot = SlotOf(request, out var isCrossing);
         if (spread.Use != SharedUse.None && slot >= 0 && !isCrossing && !_transaction.IsBegun)
-            SendPlain(ShardOf(slot), request, spread.Use, isPipelined);
+            Send(ShardOf(slot), request, Expect(), part: 0, spread.Use);
         else if (kind is RequestKind.Watch or RequestKind.Unwatch or RequestKind.Multi or RequestKind.Execute or RequestKind.Discard)
             _transaction.Control(kind, request, slot, isCrossing);
         else if (kind is RequestKind.ShardSubscribe or RequestKind.ShardUnsubscribe)
@@ -312,11 +316,23 @@ public sealed class ShardedSession
         return true;
     }
 
-    private void SendPlain(int shard, in Arguments request, SharedUse use, bool isPipelined)
+    /// <summary>The common path: a plain request for one slot, while no slots move and nothing waits. False: it is not that, and nothing was done.</summary>
+    private bool TrySendPlain(in Arguments request, SlotMap map, bool isPipelined)
     {
+        if (_held.Count > 0 || _replies.Awaited is not null || _transaction.IsBegun || Moved.Precede(map))
+            return false;
+        _keys.Clear();
+        var use = _places.Find(request, _keys).Use;
+        if (use == SharedUse.None || SlotOf(request, out var isCrossing) is not (>= 0 and var slot) || isCrossing)
+            return false;
+        var lane = LaneOf(Math.Max(0, map.IndexOfOwner(slot)));
         var answer = Expect();
-        answer.ComesSoonFrom = isPipelined ? LaneOf(shard) : null;
-        Send(shard, request, answer, part: 0, use);
+        if (isPipelined)
+            answer.ComesSoonFrom = lane;
+        lane.Awaited.Enqueue((answer, 0, null));
+        lane.Session.Request(request, isAnswered: false, _now, use);
+        lane.IsDirty = true;
+        return true;
     }
 
     /// <summary>Clients are spread over the shards that have slots.</summary>
@@ -501,12 +517,12 @@ public sealed class ShardedSession
         return answer;
     }
 
-    private ShardLane LaneOf(int shard)
+    private ShardLane LaneOf(int shard) => shard < _lanes.Count && _lanes[shard] is { } known ? known : AddLane(shard);
+
+    private ShardLane AddLane(int shard)
     {
         while (_lanes.Count <= shard)
             _lanes.Add(null);
-        if (_lanes[shard] is { } known)
-            return known;
         var lane = _lanes[shard] = new ShardLane(this, _effects, _limits, _clientId, shard);
         var home = HomeShard;
         if (shard != home)
