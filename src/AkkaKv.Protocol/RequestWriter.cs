@@ -6,12 +6,25 @@ namespace AkkaKv.Protocol;
 /// <summary>Encodes requests as RESP arrays of bulk strings: what a client sends, and the form in which writes are propagated.</summary>
 public static class RequestWriter
 {
+    /// <summary>An argument of up to so many bytes is written in one piece with what stands around it.</summary>
+    private const int ShortArgumentMax = 256;
+
     /// <summary>Begins a request of <paramref name="count"/> arguments, the command name included.</summary>
     public static void WriteHeader(IBufferWriter<byte> output, int count) => WriteLength(output, (byte)'*', count);
 
     /// <summary>Writes one argument.</summary>
     public static void WriteArgument(IBufferWriter<byte> output, ReadOnlySpan<byte> argument)
     {
+        if (argument.Length <= ShortArgumentMax)
+        {
+            Span<byte> room = output.GetSpan(OutputBuffer.GapSize + argument.Length + 2);
+            int header = ReplyWriter.WriteHeader(room, (byte)'$', argument.Length);
+            argument.CopyTo(room[header..]);
+            "\r\n"u8.CopyTo(room[(header + argument.Length)..]);
+            output.Advance(header + argument.Length + 2);
+            return;
+        }
+
         WriteLength(output, argument.Length);
         Copy(output, argument);
         output.Write("\r\n"u8);

@@ -15,8 +15,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private readonly ushort[] _owners;
 
-    // Negative where the slot was handed over.
-    private readonly long[] _since;
+    /// <summary>All slots that have a shard, in ascending order. Maps are made, sent and read while requests wait for a move, so none of that goes slot by slot.</summary>
+    private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
     private Dictionary<string, int>? _places;
@@ -24,8 +24,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>Found when they are asked for: a map never changes.</summary>
     private IReadOnlyList<SlotRange>?[]? _ranges;
 
-    private SlotMap(long version, IReadOnlyList<string> shards, ushort[] owners, long[] since, IReadOnlyList<SlotMove> moves) =>
-        (Version, Shards, _owners, _since, Moves) = (version, shards, owners, since, moves);
+    private SlotMap(long version, IReadOnlyList<string> shards, ushort[] owners, SlotSpan[] spans, IReadOnlyList<SlotMove> moves) =>
+        (Version, Shards, _owners, _spans, Moves) = (version, shards, owners, spans, moves);
 
     /// <summary>Larger than that of all maps before it; the first one has 1.</summary>
     public long Version { get; }
@@ -37,7 +37,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public IReadOnlyList<SlotMove> Moves { get; }
 
     /// <summary>How many slots belong to a shard.</summary>
-    public int AssignedCount => _owners.Count(owner => owner != Nobody);
+    public int AssignedCount => _spans.Sum(span => span.Range.Count);
 
     /// <summary>The first map of a cluster: every shard has about the same number of slots, in one range.</summary>
     public static SlotMap Even(IReadOnlyList<string> shards)
@@ -45,18 +45,18 @@ public sealed class SlotMap : IEquatable<SlotMap>
         if (shards.Count is 0 or > ShardsMax)
             throw new ArgumentException($"A cluster has 1 to {ShardsMax} shards, not {shards.Count}.", nameof(shards));
         var owners = new ushort[KeySlot.Count];
+        var spans = new SlotSpan[shards.Count];
         var first = 0;
         for (var shard = 0; shard < shards.Count; shard++)
         {
             // As redis-cli --cluster create divides them.
             var end = (int)Math.Round((shard + 1) * (double)KeySlot.Count / shards.Count, MidpointRounding.AwayFromZero);
             owners.AsSpan(first..end).Fill((ushort)shard);
+            spans[shard] = new SlotSpan(new SlotRange(first, end - 1), 1);
             first = end;
         }
 
-        var since = new long[KeySlot.Count];
-        since.AsSpan().Fill(1);
-        return new SlotMap(1, [.. shards], owners, since, []);
+        return new SlotMap(1, [.. shards], owners, spans, []);
     }
 
     /// <summary>A map from its parts, as it was stored or sent.</summary>
@@ -69,20 +69,18 @@ public sealed class SlotMap : IEquatable<SlotMap>
         if (version < 1 || shards.Count is 0 or > ShardsMax || shards.Select(shard => shard.Shard).Distinct(StringComparer.Ordinal).Count() < shards.Count)
             throw new FormatException("A slot map has a version from 1 on and shards with different names.");
         var owners = new ushort[KeySlot.Count];
-        var since = new long[KeySlot.Count];
         owners.AsSpan().Fill(Nobody);
         for (var shard = 0; shard < shards.Count; shard++)
         {
-            foreach (var ((first, last), from, isHandedOver) in shards[shard].Slots)
+            foreach (var ((first, last), from, _) in shards[shard].Slots)
             {
                 if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(Nobody))
                     throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are none, or belong to another shard, too.");
                 owners.AsSpan(first, last - first + 1).Fill((ushort)shard);
-                since.AsSpan(first, last - first + 1).Fill(isHandedOver ? -from : from);
             }
         }
 
-        var map = new SlotMap(version, [.. shards.Select(shard => shard.Shard)], owners, since, []);
+        var map = new SlotMap(version, [.. shards.Select(shard => shard.Shard)], owners, Join(shards.SelectMany(shard => shard.Slots), owners), []);
         foreach (var move in moves ?? [])
             map = map.With(move) ?? throw new FormatException($"The slots {move} cannot be on their way.");
         return map;
@@ -97,12 +95,8 @@ public sealed class SlotMap : IEquatable<SlotMap>
         if (_hasSlots is null)
         {
             var hasSlots = new bool[Shards.Count];
-            foreach (var owner in _owners)
-            {
-                if (owner != Nobody)
-                    hasSlots[owner] = true;
-            }
-
+            foreach (var span in _spans)
+                hasSlots[_owners[span.Range.First]] = true;
             _hasSlots = hasSlots;
         }
 
@@ -119,10 +113,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
 
     /// <summary>The version that gave a slot to its shard.</summary>
-    public long SinceOf(int slot) => Math.Abs(_since[slot]);
+    public long SinceOf(int slot) => SpanOf(slot).Since;
 
     /// <summary>Whether the shard that had a slot before has given it away itself: then nobody there serves it any more, and what it still has of it is out of date.</summary>
-    public bool IsHandedOver(int slot) => _since[slot] < 0;
+    public bool IsHandedOver(int slot) => SpanOf(slot).IsHandedOver;
 
     /// <summary>The move that a slot is in; null: none.</summary>
     public SlotMove? MoveOf(int slot)
@@ -142,12 +136,15 @@ public sealed class SlotMap : IEquatable<SlotMap>
         if (IndexOf(shard) is var index && index < 0)
             return [];
         _ranges ??= new IReadOnlyList<SlotRange>?[Shards.Count];
-        return _ranges[index] ??= Find(shard, (first, slot) => true, (first, last) => new SlotRange(first, last));
+        return _ranges[index] ??= SlotRange.Join(SpansOf(shard).Select(span => span.Range));
     }
 
     /// <summary>The same with the versions that have brought them.</summary>
-    public IReadOnlyList<SlotSpan> SpansOf(string shard) =>
-        Find(shard, (first, slot) => _since[slot] == _since[first], (first, last) => new SlotSpan(new SlotRange(first, last), SinceOf(first), IsHandedOver(first)));
+    public IReadOnlyList<SlotSpan> SpansOf(string shard)
+    {
+        var index = IndexOf(shard);
+        return Array.FindAll(_spans, span => _owners[span.Range.First] == index);
+    }
 
     /// <summary>The next map, in which a move begins; null: it cannot. A shard that gets its first slots joins by that.</summary>
     public SlotMap? Begin(SlotMove move) => With(move)?.Next();
@@ -158,7 +155,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     /// <summary>The next map, in which a move has ended without effect; null: there is no such move.</summary>
     public SlotMap? Cancel(string moveId) =>
-        Moves.Any(move => move.Id == moveId) ? new SlotMap(Version + 1, Shards, _owners, _since, [.. Moves.Where(move => move.Id != moveId)]) : null;
+        Moves.Any(move => move.Id == moveId) ? new SlotMap(Version + 1, Shards, _owners, _spans, [.. Moves.Where(move => move.Id != moveId)]) : null;
 
     /// <summary>
     /// The next map: the same, but these slots belong to <paramref name="shard"/>, which joins if it is new. Their keys are no matter of the map: where there may be some, a <see cref="SlotMove"/>
@@ -169,7 +166,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <inheritdoc/>
     public bool Equals(SlotMap? other) =>
         other is not null && Version == other.Version && Shards.SequenceEqual(other.Shards, StringComparer.Ordinal) && _owners.AsSpan().SequenceEqual(other._owners)
-        && _since.AsSpan().SequenceEqual(other._since) && Moves.SequenceEqual(other.Moves);
+        && _spans.SequenceEqual(other._spans) && Moves.SequenceEqual(other.Moves);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as SlotMap);
@@ -180,7 +177,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <inheritdoc/>
     public override string ToString() => $"version {Version}: {string.Join("; ", Shards.Select(shard => $"{shard} {string.Join(' ', RangesOf(shard))}"))}{string.Concat(Moves.Select(move => $"; moving {move}"))}";
 
-    private SlotMap Next() => new(Version + 1, Shards, _owners, _since, Moves);
+    private SlotMap Next() => new(Version + 1, Shards, _owners, _spans, Moves);
 
     /// <summary>The same map with one more move; null: the slots are not the shard's, or on their way already.</summary>
     private SlotMap? With(SlotMove move)
@@ -198,7 +195,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
         if (Moves.Any(other => other.HasAnyOf(move.Slots)))
             return null;
-        return new SlotMap(Version, With(move.To), _owners, _since, [.. Moves, move]);
+        return new SlotMap(Version, With(move.To), _owners, _spans, [.. Moves, move]);
     }
 
     /// <summary>
@@ -221,33 +218,46 @@ public sealed class SlotMap : IEquatable<SlotMap>
     {
         var shards = With(shard);
         var index = (ushort)shards.IndexOf(shard);
-        var (owners, since) = (_owners.ToArray(), _since.ToArray());
+        var owners = _owners.ToArray();
         var next = Version + 1;
-        foreach (var (first, last) in slots)
-        {
-            for (var slot = first; slot <= last; slot++)
-                (owners[slot], since[slot]) = (index, owners[slot] == index ? since[slot] : isHandedOver ? -next : next);
-        }
+        List<SlotRange> given = [.. SlotRange.Join(slots).SelectMany(range => range.Without(RangesOf(shard)))];
+        foreach (var range in given)
+            owners.AsSpan(range.First, range.Count).Fill(index);
+        var kept = _spans.SelectMany(span => span.Range.Without(given).Select(range => span with { Range = range }));
 
         // A move of slots that are somebody else's now has no object any more.
-        return new SlotMap(next, shards, owners, since, [.. Moves.Where(move => !move.HasAnyOf(slots))]);
+        return new SlotMap(
+            next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners), [.. Moves.Where(move => !move.HasAnyOf(slots))]);
     }
 
-    private List<T> Find<T>(string shard, Func<int, int, bool> belongsTogether, Func<int, int, T> make)
+    private SlotSpan SpanOf(int slot)
     {
-        var index = IndexOf(shard);
-        var found = new List<T>();
-        for (var slot = 0; index >= 0 && slot < _owners.Length; slot++)
+        for (var (low, high) = (0, _spans.Length - 1); low <= high;)
         {
-            var distance = _owners.AsSpan(slot).IndexOf((ushort)index);
-            if (distance < 0)
-                break;
-            var first = slot += distance;
-            while (slot + 1 < _owners.Length && _owners[slot + 1] == index && belongsTogether(first, slot + 1))
-                slot++;
-            found.Add(make(first, slot));
+            var middle = (low + high) / 2;
+            if (slot < _spans[middle].Range.First)
+                high = middle - 1;
+            else if (slot > _spans[middle].Range.Last)
+                low = middle + 1;
+            else
+                return _spans[middle];
         }
 
-        return found;
+        return default;
+    }
+
+    /// <summary>In ascending order, and as few as there can be, so that equal maps have equal ones.</summary>
+    private static SlotSpan[] Join(IEnumerable<SlotSpan> spans, ushort[] owners)
+    {
+        var joined = new List<SlotSpan>();
+        foreach (var span in spans.OrderBy(span => span.Range.First))
+        {
+            if (joined is [.., var last] && last.Range.Last + 1 == span.Range.First && owners[last.Range.Last] == owners[span.Range.First] && last with { Range = span.Range } == span)
+                joined[^1] = last with { Range = last.Range with { Last = span.Range.Last } };
+            else
+                joined.Add(span);
+        }
+
+        return [.. joined];
     }
 }

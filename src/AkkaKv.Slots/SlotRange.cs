@@ -47,6 +47,23 @@ public readonly record struct SlotRange(int First, int Last)
         return joined;
     }
 
+    /// <summary>What is left of it without some others, which are in ascending order.</summary>
+    public IEnumerable<SlotRange> Without(IReadOnlyList<SlotRange> others)
+    {
+        var first = First;
+        foreach (var other in others)
+        {
+            if (other.First > Last)
+                break;
+            if (other.First > first)
+                yield return new SlotRange(first, other.First - 1);
+            first = Math.Max(first, other.Last + 1);
+        }
+
+        if (first <= Last)
+            yield return new SlotRange(first, Last);
+    }
+
     /// <summary>As Redis writes it: <c>0-5460</c>, or <c>7</c> for a single one.</summary>
     public override string ToString() => First == Last
         ? First.ToString(CultureInfo.InvariantCulture)

@@ -16,7 +16,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private const long UnansweredMax = 100_000;
     private const long UnansweredMaxAtEnd = 500;
 
-    private const long UnsentBytesMax = 4 * 1024 * 1024;
+    private const long UnsentBytesMax = 1024 * 1024;
 
     /// <summary>So much may be written to the slots while their keys are copied. It is kept until then.</summary>
     private const long StreamBytesMax = 2L * 1024 * 1024 * 1024;
@@ -26,6 +26,9 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private long _sentCommands;
     private long _streamed;
     private long _dumped;
+
+    /// <summary>Commands up to the last one of the copy. Each of these may bring hundreds of keys or elements.</summary>
+    private long _sentWithCopy;
 
     /// <summary>Commands that the new master has not answered.</summary>
     public long Unanswered => _sentCommands - link.ReplyCount;
@@ -46,7 +49,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
     /// <summary>Whether the new master has nearly everything, so that it can have the rest within a moment.</summary>
-    public bool IsNearlyLevel => Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+    public bool IsNearlyLevel => link.ReplyCount >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
 
     /// <summary>Whether this connection and copy are still good for something; the reason if not.</summary>
     public bool IsUsable(out string reason)
@@ -88,7 +91,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var dump = _dump!;
         var piece = dump.WritePiece();
         _sentCommands += dump.CommandCount - _dumped;
-        _dumped = dump.CommandCount;
+        (_dumped, _sentWithCopy) = (dump.CommandCount, _sentCommands);
         KeyCount = dump.KeyCount;
         link.Send(piece);
         if (!dump.IsComplete)

@@ -49,15 +49,16 @@ internal sealed class SlotMover
     /// <summary>Begins to move slots to other shards. Returns why it cannot, or null.</summary>
     public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false)
     {
-        var taken = new HashSet<int>();
+        var isTaken = new bool[KeySlot.Count];
         foreach (var (slots, shardName) in wanted)
         {
             if (shardName == Cluster.ShardName)
                 return "ERR Target node can not be this node";
             foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
             {
-                if (!taken.Add(slot))
+                if (isTaken[slot])
                     return $"ERR Slot {slot} specified multiple times";
+                isTaken[slot] = true;
                 if (!Cluster.Owns(slot))
                     return "ERR Slots are not served by this node";
                 if (IsMoving(slot))

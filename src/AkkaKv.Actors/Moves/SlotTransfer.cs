@@ -25,6 +25,9 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private const long CatchUpMs = 200;
     private const long BrakeMs = 5;
 
+    /// <summary>While there are clients, the copy rests as long after each piece as that has taken: two masters that copy at full speed leave a small machine no processor to serve them.</summary>
+    private const int RestMs = 1;
+
     /// <summary>So long before the slots change hands routers are told of the move, so that they keep what they send until it is answered.</summary>
     private const long NoticeMs = 400;
 
@@ -44,6 +47,8 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private long _keysSent;
     private int _attempt = RandomNumberGenerator.GetInt32(1000);
     private int _isTold;
+    private long _commandsSeen;
+    private volatile bool _rests;
 
     public SlotTransfer(MoveHost host, SlotMove move) => (_host, Move) = (host, move);
 
@@ -168,6 +173,8 @@ internal sealed class SlotTransfer : IKeyspaceWork
     /// <inheritdoc/>
     public void Execute(KeyspaceTurn turn)
     {
+        var commands = Engine.Statistics.CommandsProcessed;
+        (_rests, _commandsSeen) = (_stage == Stage.Copying && commands != _commandsSeen, commands);
         Volatile.Write(ref _isTold, 0);
         if (!IsOver)
             Advance();
@@ -179,7 +186,15 @@ internal sealed class SlotTransfer : IKeyspaceWork
     public void GoOn()
     {
         if (Interlocked.Exchange(ref _isTold, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(static transfer => transfer._host.Keyspace.Tell(transfer, ActorRefs.NoSender), this, preferLocal: false);
+            ThreadPool.UnsafeQueueUserWorkItem(static transfer => transfer.TellKeyspace(), this, preferLocal: false);
+    }
+
+    private void TellKeyspace()
+    {
+        // No timer is that exact.
+        if (_rests)
+            Thread.Sleep(RestMs);
+        _host.Keyspace.Tell(this, ActorRefs.NoSender);
     }
 
     private void Advance()
@@ -390,13 +405,20 @@ internal sealed class SlotTransfer : IKeyspaceWork
     {
         _message = message;
         _pauseMs = outcome == Stage.Succeeded ? Now - _heldSince : 0;
-        Disconnect(isDecided: true);
         Enter(outcome);
-        if (outcome == Stage.Succeeded)
+        Engine.Slots.SetOwnMove(null, _host.NowMs);
+
+        // Who has waited is answered first.
+        _host.Later(0, CleanUp);
+    }
+
+    private void CleanUp()
+    {
+        Disconnect(isDecided: true);
+        if (_stage == Stage.Succeeded)
             _host.Log.Info("Slots {0} have moved, {1} keys; requests for them had to wait {2} ms at the end", Move, _keysSent, _pauseMs);
         else
-            _host.Log.Warning("Slots {0} have not moved: {1}", Move, message);
-        Engine.Slots.SetOwnMove(null, _host.NowMs);
+            _host.Log.Warning("Slots {0} have not moved: {1}", Move, _message);
         _host.Ended();
     }
 

@@ -133,11 +133,19 @@ internal sealed class SentinelSlots(
                     peers.TellAll(all.Message, self);
                     break;
                 case SlotsLearned learned:
-                    log.Info("The slot map has {0}", learned.Map);
                     Learn(View.With(learned.Map), new ShardsTold(learned.Map, []));
+                    log.Info("The slot map has {0}", learned.Map);
+                    Rehearse(learned.Map);
                     break;
             }
         }
+    }
+
+    /// <summary>Requests wait while a move is ended, and code that runs for the first time has to be compiled: so the map that ends it is made once before.</summary>
+    private static void Rehearse(SlotMap map)
+    {
+        if (map.Moves is [var move, ..])
+            _ = map.Complete(move.Id)?.ToString();
     }
 
     private void OnWritten()

@@ -121,16 +121,17 @@ internal sealed class ForeignKeys(CommandEngine engine)
     private void Look(ClusterState cluster)
     {
         (_isNews, _isRemoving, Any) = (false, false, cluster.Import is not null);
-        for (int slot = 0; slot < KeySlot.Count; slot++)
+        _abandoned.RemoveWhere(cluster.Owns);
+        for (int index = 0; index < engine.Store.DatabaseCount; index++)
         {
-            if (cluster.Owns(slot))
+            Database database = engine.Store[index];
+            for (int slot = 0; slot < KeySlot.Count && database.Count > 0 && !_isRemoving; slot++)
             {
-                _abandoned.Remove(slot);
-            }
-            else if (CountOf(slot) > 0)
-            {
-                Any = true;
-                _isRemoving |= IsOutOfDate(cluster, slot);
+                if (!cluster.Owns(slot) && database.CountOfGroup(slot) > 0)
+                {
+                    Any = true;
+                    _isRemoving = IsOutOfDate(cluster, slot);
+                }
             }
         }
     }

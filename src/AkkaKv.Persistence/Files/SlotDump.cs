@@ -15,7 +15,7 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="nowMs">What had expired at that moment, Unix milliseconds, is left out.</param>
 public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs)
 {
-    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
+    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
 
     private const int PieceBytesMax = 256 * 1024;
     private const int StepsBetweenLooks = 64;
@@ -33,7 +33,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>Commands written so far.</summary>
     public long CommandCount => _commands?.Count ?? 0;
 
-    /// <summary>Writes the next piece, which may be empty, of half a millisecond.</summary>
+    /// <summary>Writes the next piece, which may be empty, of a millisecond.</summary>
     public OutputBuffer WritePiece()
     {
         _commands ??= new KeyCommands(_output);
@@ -48,6 +48,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
                 static (ref SlotDump it, int database, in SnapshotPart part) => it.Write(database, part));
         }
 
+        _commands.FlushStrings();
         var piece = new OutputBuffer();
         _output.MoveTo(piece);
         return piece;
@@ -65,7 +66,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
             return;
         KeyCount++;
         _commands!.Select(database);
-        _commands.Write(entry);
+        _commands.Gather(entry);
     }
 
     private void Write(int database, in SnapshotPart part)

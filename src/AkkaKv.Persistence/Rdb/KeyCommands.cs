@@ -20,6 +20,8 @@ public sealed class KeyCommands(OutputBuffer output)
     private const int ArgumentsMax = 512;
     private const int ElementBytesMax = 64 * 1024;
 
+    private const int GatheredBytesMax = 1024;
+
     private const int PayloadKept = 1024 * 1024;
 
     /// <summary>A stream of up to so many bytes comes as one payload: that is quicker, and holds up nobody for long.</summary>
@@ -27,12 +29,14 @@ public sealed class KeyCommands(OutputBuffer output)
 
     private readonly OutputBuffer _elements = new();
     private readonly OutputBuffer _expiries = new();
+    private readonly OutputBuffer _strings = new();
     private ArrayBufferWriter<byte> _payload = new();
     private RdbOutput? _rdb;
     private ValueWriter? _values;
     private byte[] _key = [];
     private int _argumentCount;
     private int _expiryCount;
+    private int _stringCount;
     private int _database = -1;
     private StreamCommands? _stream;
     private bool _isPayload;
@@ -45,6 +49,7 @@ public sealed class KeyCommands(OutputBuffer output)
     {
         if (_database == database)
             return;
+        FlushStrings();
         _database = database;
         Begin(2);
         RequestWriter.WriteArgument(output, "SELECT"u8);
@@ -89,6 +94,32 @@ public sealed class KeyCommands(OutputBuffer output)
         _rdb!.Byte(ValueWriter.TypeOf(entry));
         _values!.Write(entry);
         Restore(entry.Key, entry.ExpireAtMs);
+    }
+
+    /// <summary>The same for a key that no other command is about until <see cref="FlushStrings"/>: short strings go together, which takes the other server half the time.</summary>
+    public void Gather(Entry entry)
+    {
+        if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)
+        {
+            Write(entry);
+            return;
+        }
+
+        RequestWriter.WriteArgument(_strings, entry.Key);
+        RequestWriter.WriteArgument(_strings, entry.Block.Value);
+        if (2 * ++_stringCount >= ArgumentsMax || _strings.Length >= ElementBytesMax)
+            FlushStrings();
+    }
+
+    /// <summary>Writes what <see cref="Gather"/> has kept.</summary>
+    public void FlushStrings()
+    {
+        if (_stringCount == 0)
+            return;
+        Begin(1 + (2 * _stringCount));
+        RequestWriter.WriteArgument(output, "MSET"u8);
+        _strings.MoveTo(output);
+        _stringCount = 0;
     }
 
     /// <summary>A part of a large value.</summary>

@@ -51,6 +51,25 @@ public sealed class SlotStreamTests : IDisposable
     }
 
     [Fact]
+    public void Short_strings_go_together_and_each_arrives_in_its_database()
+    {
+        foreach (int database in (int[])[5, 0])
+        {
+            _source.Line($"SELECT {database}");
+            for (int i = 0; i < 1000; i++)
+            {
+                _source.Do("SET", $"key:{i}", i % 100 == 0 ? new string('x', 1020 + (i / 100)) : $"{database}{i}");
+            }
+
+            _source.Line("PEXPIRE key:7 100000");
+        }
+
+        Copy(_ => true);
+        Assert.Equal(DataDigest.Of(_source.Store), DataDigest.Of(_target.Store));
+        Assert.Contains("cmdstat_set:calls=12,", _target.Line("INFO commandstats"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Fields_of_a_large_hash_expire_when_they_did_before()
     {
         for (int i = 0; i < 2000; i++)

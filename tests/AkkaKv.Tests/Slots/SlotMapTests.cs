@@ -16,6 +16,31 @@ public sealed class SlotMapTests
 
     [Theory]
     [InlineData(1)]
+    [InlineData(2)]
+    public void After_any_changes_a_map_says_of_each_slot_what_was_done_to_it(int seed)
+    {
+        var random = new Random(seed);
+        string[] names = ["a", "b", "c", "d"];
+        SlotMap map = SlotMap.Even(names[..2]);
+        (string Owner, long Since, bool IsHandedOver)[] expected = [.. Enumerable.Range(0, KeySlot.Count).Select(slot => (slot < 8192 ? "a" : "b", 1L, false))];
+        for (int change = 0; change < 100; change++)
+        {
+            // Few places, so that ranges meet and overlap.
+            SlotRange[] slots = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(32) * 512).Select(first => new SlotRange(first, Math.Min(first + (random.Next(4) * 512) + random.Next(510, 513), KeySlot.Count - 1)))];
+            string to = names[random.Next(names.Length)];
+            SlotMap? moved = map.Begin(new SlotMove("m", map.OwnerOf(slots[0].First)!, to, slots))?.Complete("m");
+            map = moved ?? map.With(slots, to);
+            foreach (int slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(slot => expected[slot].Owner != to))
+                expected[slot] = (to, map.Version, moved is not null);
+
+            Assert.True(expected.SequenceEqual(Enumerable.Range(0, KeySlot.Count).Select(slot => (map.OwnerOf(slot)!, map.SinceOf(slot), map.IsHandedOver(slot)))), $"{map}");
+            Assert.Equal(1 + expected.Zip(expected.Skip(1)).Count(pair => pair.First != pair.Second), map.Shards.Sum(name => map.SpansOf(name).Count));
+            Assert.Equal(map, SlotMap.Of(map.Version, [.. map.Shards.Select(name => (name, map.SpansOf(name)))]));
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
     [InlineData(7)]
     [InlineData(1000)]
     [InlineData(SlotMap.ShardsMax)]
