@@ -12,7 +12,8 @@ internal static class InfoSum
 {
     private static readonly FrozenSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
-        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
+        + "blocked_clients clients_in_timeout_table").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     public static string Of(IReadOnlyList<string> texts)
     {

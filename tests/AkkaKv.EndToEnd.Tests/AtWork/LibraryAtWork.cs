@@ -27,7 +27,9 @@ public sealed record LibraryAtWork(string Name, string Program, string Script, p
     public static IReadOnlyList<LibraryAtWork> OfClusters { get; } =
     [
         new("ioredis", "node", "node-clients/counter.mjs"),
+        new("iovalkey", "node", "node-clients/counter.mjs"),
         new("node-redis", "node", "node-clients/counter.mjs"),
+        new("valkey-glide", "node", "node-clients/counter.mjs"),
         new("redis-py", "/usr/bin/python3", "clients-at-work/counter.py", "-c", "import redis.cluster"),
         new("redis-rb", "ruby", "clients-at-work/counter.rb", "-e", "require 'redis/cluster'"),
         new("phpredis", "php", "clients-at-work/counter.php", "-r", "exit(class_exists('RedisCluster') ? 0 : 1);"),

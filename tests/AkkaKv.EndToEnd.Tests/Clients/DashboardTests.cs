@@ -1,11 +1,11 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>What redis_exporter and RedisInsight ask a server, and the fields of INFO that they show.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class DashboardTests(SharedNode node)
+public abstract class DashboardTests(ISharedServer server)
 {
     /// <summary>
     /// Fields of INFO that redis_exporter turns into metrics, of servers without cluster, modules and sentinel; without those of Redis's forks (copy on write), of its one main
@@ -39,7 +39,7 @@ public sealed class DashboardTests(SharedNode node)
     [Fact]
     public async Task Every_field_that_redis_exporter_reads_is_in_INFO_ALL()
     {
-        string info = (await node.CallAsync("INFO", "ALL")).Text;
+        string info = (await server.CallAsync("INFO", "ALL")).Text;
         HashSet<string> fields = [.. info.Split("\r\n").Select(line => line.Split(':')[0])];
         Assert.Equal([], ExportedFields.Except(fields));
     }
@@ -68,14 +68,14 @@ public sealed class DashboardTests(SharedNode node)
     [InlineData("COMMAND DOCS get")]
     [InlineData("FUNCTION LIST")]
     [InlineData("PUBSUB CHANNELS")]
-    public async Task What_they_ask_is_answered(string line) => await node.CallAsync(line.Split(' '));
+    public async Task What_they_ask_is_answered(string line) => await server.CallAsync(line.Split(' '));
 
     [Theory]
     [InlineData("SENTINEL MASTERS", "ERR unknown command 'SENTINEL'")]
     [InlineData("CLUSTER INFO", "ERR This instance has cluster support disabled")]
     public async Task Probes_for_what_this_server_is_not_are_errors_that_keep_the_connection(string line, string error)
     {
-        using RespConnection connection = await node.Node.ConnectAsync();
+        using RespConnection connection = await RespConnection.OpenAsync(server.Port);
         RespValue reply = await connection.CallAsync(line.Split(' '));
         Assert.True(reply.IsError);
         Assert.StartsWith(error, reply.Text);
@@ -85,7 +85,7 @@ public sealed class DashboardTests(SharedNode node)
     [Fact]
     public async Task Keys_of_every_type_can_be_inspected()
     {
-        await node.CallAsync("FLUSHALL");
+        await server.CallAsync("FLUSHALL");
         (string Type, string Add, string Length, string Read)[] types =
         [
             ("string", "SET string text", "STRLEN string", "GETRANGE string 0 10"), ("list", "RPUSH list a b", "LLEN list", "LRANGE list 0 1"),
@@ -94,12 +94,18 @@ public sealed class DashboardTests(SharedNode node)
         ];
         foreach ((string type, string add, string length, string read) in types)
         {
-            await node.CallAsync(add.Split(' '));
-            Assert.Equal(type, (await node.CallAsync("TYPE", type)).Text);
-            Assert.Equal(-1, (await node.CallAsync("TTL", type)).Integer);
-            Assert.True((await node.CallAsync("MEMORY", "USAGE", type, "SAMPLES", "0")).Integer > 0);
-            Assert.True((await node.CallAsync(length.Split(' '))).Integer > 0);
-            await node.CallAsync(read.Split(' '));
+            await server.CallAsync(add.Split(' '));
+            Assert.Equal(type, (await server.CallAsync("TYPE", type)).Text);
+            Assert.Equal(-1, (await server.CallAsync("TTL", type)).Integer);
+            Assert.True((await server.CallAsync("MEMORY", "USAGE", type, "SAMPLES", "0")).Integer > 0);
+            Assert.True((await server.CallAsync(length.Split(' '))).Integer > 0);
+            await server.CallAsync(read.Split(' '));
         }
     }
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : DashboardTests(node);
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : DashboardTests(shards);
 }

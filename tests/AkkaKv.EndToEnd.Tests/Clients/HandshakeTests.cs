@@ -1,4 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
@@ -7,8 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// What client libraries send when they connect, in one batch on one connection. Each reply must have the form that the library reads;
 /// an error must keep the connection open.
 /// </summary>
-[Collection(SharedNode.Collection)]
-public sealed class HandshakeTests(SharedNode node)
+public abstract class HandshakeTests(ISharedServer server)
 {
     [Theory]
     [InlineData(2, RespKind.Array)]
@@ -124,7 +124,7 @@ public sealed class HandshakeTests(SharedNode node)
     /// <summary>Sends all requests at once, returns their replies, and asserts that the connection still answers.</summary>
     private async Task<IReadOnlyList<RespValue>> ShakeHandsAsync(params string[] requests)
     {
-        using RespConnection client = await node.Node.ConnectAsync();
+        using RespConnection client = await RespConnection.OpenAsync(server.Port);
         foreach (string request in requests)
             await client.SendAsync(request.Split(' '));
         List<RespValue> replies = [];
@@ -134,4 +134,10 @@ public sealed class HandshakeTests(SharedNode node)
         Assert.Equal("alive", alive.Items.Count == 2 ? alive[1].Text : alive.Text);
         return replies;
     }
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : HandshakeTests(node);
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : HandshakeTests(shards);
 }

@@ -1,4 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 using NRedisStack;
 using NRedisStack.Core.DataTypes;
 using NRedisStack.RedisStackCommands;
@@ -6,27 +7,26 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>NRedisStack against a data node: what it adds for Redis itself, and what it hears when it asks for a module.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class NRedisStackTests(SharedNode node)
+/// <summary>NRedisStack: what it adds for Redis itself, and what it hears when it asks for a module.</summary>
+public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]
     public async Task Waiting_commands_work()
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
-        await database.KeyDeleteAsync(["nrs:list", "nrs:other", "nrs:set"]);
+        await database.KeyDeleteAsync(["{nrs}:list", "{nrs}:other", "nrs:set"]);
 
-        Task<Tuple<RedisKey, RedisValue>?> first = database.BLPopAsync("nrs:list", 20);
-        await Eventually.TrueAsync("a waiting client", async () => (await RespConnection.InfoAsync(node.Port, "clients", "blocked_clients")) == "1");
+        Task<Tuple<RedisKey, RedisValue>?> first = database.BLPopAsync("{nrs}:list", 20);
+        await Eventually.TrueAsync("a waiting client", async () => (await RespConnection.InfoAsync(server.Port, "clients", "blocked_clients")) == "1");
         using (ConnectionMultiplexer other = await ConnectAsync())
-            await other.GetDatabase().ListRightPushAsync("nrs:list", ["a", "b", "c"]);
-        Assert.Equal(Tuple.Create<RedisKey, RedisValue>("nrs:list", "a"), await first);
-        Assert.Equal("c", await database.BLMoveAsync("nrs:list", "nrs:other", ListSide.Right, ListSide.Left, 1));
-        Tuple<RedisKey, List<RedisValue>>? popped = await database.BLMPopAsync(1, ["nrs:none", "nrs:list"], ListSide.Left, count: 5);
-        Assert.Equal("nrs:list", popped!.Item1);
+            await other.GetDatabase().ListRightPushAsync("{nrs}:list", ["a", "b", "c"]);
+        Assert.Equal(Tuple.Create<RedisKey, RedisValue>("{nrs}:list", "a"), await first);
+        Assert.Equal("c", await database.BLMoveAsync("{nrs}:list", "{nrs}:other", ListSide.Right, ListSide.Left, 1));
+        Tuple<RedisKey, List<RedisValue>>? popped = await database.BLMPopAsync(1, ["{nrs}:none", "{nrs}:list"], ListSide.Left, count: 5);
+        Assert.Equal("{nrs}:list", popped!.Item1);
         Assert.Equal(["b"], popped.Item2);
-        Assert.Null(await database.BRPopAsync("nrs:list", 0.01));
+        Assert.Null(await database.BRPopAsync("{nrs}:list", 0.01));
 
         await database.SortedSetAddAsync("nrs:set", [new("low", 1), new("high", 2.5)]);
         Tuple<RedisKey, RedisValueWithScore>? lowest = await database.BZPopMinAsync("nrs:set", 1);
@@ -62,5 +62,11 @@ public sealed class NRedisStackTests(SharedNode node)
     }
 
     private Task<ConnectionMultiplexer> ConnectAsync() =>
-        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.Port},syncTimeout=10000,connectTimeout=10000");
+        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000");
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : NRedisStackTests(node);
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : NRedisStackTests(shards);
 }

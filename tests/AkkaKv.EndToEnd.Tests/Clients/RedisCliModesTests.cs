@@ -1,20 +1,20 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>The modes of the real redis-cli that look at a whole server, or run scripts.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class RedisCliModesTests(SharedNode node)
+public abstract class RedisCliModesTests(ISharedServer server)
 {
     [RequiresProgram("redis-cli")]
     public async Task Bigkeys_and_memkeys_find_the_largest_value_of_each_type()
     {
-        await node.CallAsync("FLUSHALL");
+        await server.CallAsync("FLUSHALL");
         foreach (string[] command in (string[][])[
             ["SET", "cli:string", new string('x', 5000)], ["RPUSH", "cli:list", "a", "b", "c"], ["SADD", "cli:set", "a", "b"], ["HSET", "cli:hash", "f", "v"],
             ["ZADD", "cli:zset", "1", "a"], ["XADD", "cli:stream", "*", "f", "v"]])
         {
-            await node.CallAsync(command);
+            await server.CallAsync(command);
         }
 
         string big = await CliAsync("--bigkeys");
@@ -32,19 +32,19 @@ public sealed class RedisCliModesTests(SharedNode node)
     [RequiresProgram("redis-cli")]
     public async Task Hotkeys_finds_what_is_used_most()
     {
-        await node.CallAsync("FLUSHALL");
-        await node.CallAsync("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu");
+        await server.CallAsync("FLUSHALL");
+        await server.CallAsync("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu");
         try
         {
-            await node.CallAsync("MSET", "cli:hot", "1", "cli:cold", "1");
+            await server.CallAsync("MSET", "cli:hot", "1", "cli:cold", "1");
             for (int i = 0; i < 300; i++)
-                await node.CallAsync("GET", "cli:hot");
+                await server.CallAsync("GET", "cli:hot");
             string output = await CliAsync("--hotkeys");
             Assert.Matches("hot key found with counter: \\d+.*cli:hot", output);
         }
         finally
         {
-            await node.CallAsync("CONFIG", "SET", "maxmemory-policy", "noeviction");
+            await server.CallAsync("CONFIG", "SET", "maxmemory-policy", "noeviction");
         }
     }
 
@@ -60,11 +60,17 @@ public sealed class RedisCliModesTests(SharedNode node)
     [RequiresProgram("redis-cli")]
     public async Task Cluster_check_says_that_this_is_no_cluster()
     {
-        (int code, string output) = await TestProcess.RunAsync("redis-cli", ["--cluster", "check", $"127.0.0.1:{node.Port}"]);
+        (int code, string output) = await TestProcess.RunAsync("redis-cli", ["--cluster", "check", $"127.0.0.1:{server.Port}"]);
         Assert.Equal(1, code);
-        Assert.Contains($"Node 127.0.0.1:{node.Port} is not configured as a cluster node", output);
+        Assert.Contains($"Node 127.0.0.1:{server.Port} is not configured as a cluster node", output);
     }
 
     private async Task<string> CliAsync(params string[] arguments) =>
-        (await TestProcess.RunAsync("redis-cli", ["-h", "127.0.0.1", "-p", $"{node.Port}", .. arguments])).Output.Replace("\r\n", "\n", StringComparison.Ordinal);
+        (await TestProcess.RunAsync("redis-cli", ["-h", "127.0.0.1", "-p", $"{server.Port}", .. arguments])).Output.Replace("\r\n", "\n", StringComparison.Ordinal);
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : RedisCliModesTests(node);
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : RedisCliModesTests(shards);
 }

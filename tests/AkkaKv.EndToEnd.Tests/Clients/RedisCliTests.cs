@@ -1,11 +1,13 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>The real redis-cli, in each of its modes.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class RedisCliTests(SharedNode node)
+public abstract class RedisCliTests(ISharedServer server)
 {
+    private readonly ISharedServer _server = server;
+
     [RequiresProgram("redis-cli")]
     public async Task Commands_as_arguments()
     {
@@ -37,21 +39,21 @@ public sealed class RedisCliTests(SharedNode node)
     [RequiresProgram("redis-cli", "stdbuf")]
     public async Task Stat_shows_the_number_of_keys_and_clients()
     {
-        await node.CallAsync("FLUSHALL");
-        await node.CallAsync("MSET", "cli:a", "1", "cli:b", "2", "cli:c", "3");
+        await _server.CallAsync("FLUSHALL");
+        await _server.CallAsync("MSET", "cli:a", "1", "cli:b", "2", "cli:c", "3");
         using TestProcess stat = TestProcess.Start("stdbuf", ["-oL", "redis-cli", .. Arguments("--stat", "-i", "0.05")]);
         await stat.LineAsync("keys       mem      clients");
-        string row = await stat.LineAsync("(+1)");
-        Assert.Matches(@"^3 +[0-9.]+[BKMG] +\d+ +\d+ +\d+ \(\+1\) +\d+", row);
+        string row = await stat.LineAsync("(+");
+        Assert.Matches(@"^3 +[0-9.]+[BKMG] +\d+ +\d+ +\d+ \(\+\d+\) +\d+", row);
     }
 
     [RequiresProgram("redis-cli")]
     public async Task Scan_lists_every_matching_key_once_or_more()
     {
-        await node.CallAsync("FLUSHALL");
+        await _server.CallAsync("FLUSHALL");
         for (var key = 0; key < 300; key++)
-            await node.CallAsync("SET", $"cli:scan:{key}", "x");
-        await node.CallAsync("SET", "other", "x");
+            await _server.CallAsync("SET", $"cli:scan:{key}", "x");
+        await _server.CallAsync("SET", "other", "x");
         string[] keys = (await CliAsync("--scan", "--pattern", "cli:scan:*")).Split('\n');
         Assert.Equal(Enumerable.Range(0, 300).Select(key => $"cli:scan:{key}").Order(), keys.Distinct().Order());
     }
@@ -59,9 +61,9 @@ public sealed class RedisCliTests(SharedNode node)
     [RequiresProgram("redis-cli")]
     public async Task Bigkeys_finds_the_longest_string()
     {
-        await node.CallAsync("FLUSHALL");
-        await node.CallAsync("SET", "cli:small", "x");
-        await node.CallAsync("SET", "cli:big", new string('x', 5000));
+        await _server.CallAsync("FLUSHALL");
+        await _server.CallAsync("SET", "cli:small", "x");
+        await _server.CallAsync("SET", "cli:big", new string('x', 5000));
         string output = await CliAsync("--bigkeys");
         Assert.Contains("'\"cli:big\"' has 5000 bytes", output);
         Assert.Contains("Sampled 2 keys in the keyspace!", output);
@@ -70,11 +72,11 @@ public sealed class RedisCliTests(SharedNode node)
     [RequiresProgram("redis-cli")]
     public async Task Pipe_loads_a_stream_of_commands()
     {
-        await node.CallAsync("FLUSHALL");
+        await _server.CallAsync("FLUSHALL");
         string commands = string.Concat(Enumerable.Range(0, 20_000).Select(index => $"SET cli:pipe:{index} {index}\r\n"));
         string output = await CliWithInputAsync(["--pipe"], commands);
         Assert.Contains("errors: 0, replies: 20000", output);
-        Assert.Equal(20_000, (await node.CallAsync("DBSIZE")).Integer);
+        Assert.Equal(20_000, (await _server.CallAsync("DBSIZE")).Integer);
     }
 
     [RequiresProgram("redis-cli")]
@@ -86,38 +88,12 @@ public sealed class RedisCliTests(SharedNode node)
         Assert.True(int.Parse(fields[3], null) > 1, output);
     }
 
-    [RequiresProgram("redis-cli", "redis-check-rdb")]
-    public async Task Rdb_fetches_a_dump_that_Redis_can_read()
-    {
-        await node.CallAsync("FLUSHALL");
-        await node.CallAsync("MSET", "cli:rdb:1", "one", "cli:rdb:2", "two");
-        await node.CallAsync("SET", "cli:rdb:3", "three", "EX", "1000");
-        using var directory = new TestDirectory();
-        string file = Path.Combine(directory.FullName, "dump.rdb");
-        await CliAsync("--rdb", file);
-        (int code, string check) = await TestProcess.RunAsync("redis-check-rdb", file);
-        Assert.True(code == 0, check);
-        Assert.Contains("RDB looks OK!", check);
-        Assert.Contains("3 keys read", check);
-        Assert.Contains("1 expires", check);
-    }
-
-    [RequiresProgram("redis-cli")]
-    public async Task Monitor_shows_what_others_do()
-    {
-        using TestProcess monitor = TestProcess.Start("redis-cli", Arguments("MONITOR"));
-        await monitor.LineAsync("OK");
-        await node.CallAsync("SET", "cli:watched", "a \"quoted\" value");
-        string line = await monitor.LineAsync("cli:watched");
-        Assert.Matches("""^\d+\.\d{6} \[0 127\.0\.0\.1:\d+\] "SET" "cli:watched" "a \\"quoted\\" value"$""", line);
-    }
-
     [RequiresProgram("redis-cli")]
     public async Task Subscribe_shows_messages()
     {
         using TestProcess subscriber = TestProcess.Start("redis-cli", Arguments("--no-raw", "PSUBSCRIBE", "cli:news:*"));
         await subscriber.LineAsync("(integer) 1");
-        Assert.Equal(1, (await node.CallAsync("PUBLISH", "cli:news:today", "rain")).Integer);
+        Assert.Equal(1, (await _server.CallAsync("PUBLISH", "cli:news:today", "rain")).Integer);
         await subscriber.LineAsync("\"rain\"");
         Assert.Contains("\"pmessage\"", subscriber.Output);
         Assert.Contains("\"cli:news:today\"", subscriber.Output);
@@ -134,5 +110,39 @@ public sealed class RedisCliTests(SharedNode node)
         return process.Output;
     }
 
-    private string[] Arguments(params string[] arguments) => ["-h", "127.0.0.1", "-p", $"{node.Port}", .. arguments];
+    private string[] Arguments(params string[] arguments) => ["-h", "127.0.0.1", "-p", $"{_server.Port}", .. arguments];
+
+    /// <summary>With the modes that are about one process.</summary>
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : RedisCliTests(node)
+    {
+        [RequiresProgram("redis-cli", "redis-check-rdb")]
+        public async Task Rdb_fetches_a_dump_that_Redis_can_read()
+        {
+            await _server.CallAsync("FLUSHALL");
+            await _server.CallAsync("MSET", "cli:rdb:1", "one", "cli:rdb:2", "two");
+            await _server.CallAsync("SET", "cli:rdb:3", "three", "EX", "1000");
+            using var directory = new TestDirectory();
+            string file = Path.Combine(directory.FullName, "dump.rdb");
+            await CliAsync("--rdb", file);
+            (int code, string check) = await TestProcess.RunAsync("redis-check-rdb", file);
+            Assert.True(code == 0, check);
+            Assert.Contains("RDB looks OK!", check);
+            Assert.Contains("3 keys read", check);
+            Assert.Contains("1 expires", check);
+        }
+
+        [RequiresProgram("redis-cli")]
+        public async Task Monitor_shows_what_others_do()
+        {
+            using TestProcess monitor = TestProcess.Start("redis-cli", Arguments("MONITOR"));
+            await monitor.LineAsync("OK");
+            await _server.CallAsync("SET", "cli:watched", "a \"quoted\" value");
+            string line = await monitor.LineAsync("cli:watched");
+            Assert.Matches("""^\d+\.\d{6} \[0 127\.0\.0\.1:\d+\] "SET" "cli:watched" "a \\"quoted\\" value"$""", line);
+        }
+    }
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : RedisCliTests(shards);
 }

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>One data node for all tests that only use it, one after another. Each empties it or keeps to keys of its own.</summary>
-public sealed class SharedNode : IAsyncLifetime
+public sealed class SharedNode : IAsyncLifetime, ISharedServer
 {
     /// <summary>The collection of these tests.</summary>
     public const string Collection = "clients of a data node";
@@ -24,14 +24,6 @@ public sealed class SharedNode : IAsyncLifetime
     {
         _node?.Dispose();
         return Task.CompletedTask;
-    }
-
-    /// <summary>Sends one request and asserts that it is not refused.</summary>
-    public async Task<Protocol.RespValue> CallAsync(params string[] request)
-    {
-        var reply = await Node.CallAsync(request);
-        Assert.False(reply.IsError, reply.Text);
-        return reply;
     }
 }
 

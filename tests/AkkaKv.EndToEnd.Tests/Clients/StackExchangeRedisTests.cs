@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>StackExchange.Redis against a data node.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class StackExchangeRedisTests(SharedNode node) : IAsyncLifetime
+/// <summary>StackExchange.Redis.</summary>
+public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLifetime
 {
     private ConnectionMultiplexer? _connection;
 
@@ -14,10 +14,10 @@ public sealed class StackExchangeRedisTests(SharedNode node) : IAsyncLifetime
 
     private IDatabase Database => Connection.GetDatabase();
 
-    private IServer Server => Connection.GetServer("127.0.0.1", node.Port);
+    private IServer Server => Connection.GetServer("127.0.0.1", server.Port);
 
     public async Task InitializeAsync() => _connection = await ConnectionMultiplexer.ConnectAsync(
-        $"127.0.0.1:{node.Port},allowAdmin=true,name=stack-exchange,syncTimeout=10000,connectTimeout=10000");
+        $"127.0.0.1:{server.Port},allowAdmin=true,name=stack-exchange,syncTimeout=10000,connectTimeout=10000");
 
     public Task DisposeAsync()
     {
@@ -141,4 +141,10 @@ public sealed class StackExchangeRedisTests(SharedNode node) : IAsyncLifetime
 #pragma warning restore SER300
         return await claim.ExecuteAsync();
     }
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : StackExchangeRedisTests(node);
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : StackExchangeRedisTests(shards);
 }

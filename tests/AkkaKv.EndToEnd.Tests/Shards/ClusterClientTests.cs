@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaKv.EndToEnd.Tests.Clients;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
@@ -53,6 +54,44 @@ public sealed class ClusterClientTests(SharedShards shared)
                 await RespConnection.OnceAsync(master, "PUBLISH", $"once:{port}", $"{number}");
                 Assert.Equal($"{number}", (await listener.ReceiveAsync())[2].Text);
             }
+        }
+    }
+
+    [Fact]
+    public async Task Clients_are_sent_to_the_name_that_a_node_announces()
+    {
+        // A replica sends everybody to a master, whichever has the slot by now.
+        int asked = shared.SeedPorts.First();
+        asked += await shared.MasterPortAsync("shard1") == asked ? 1 : 0;
+        int named = int.Parse((await RespConnection.OnceAsync(asked, "GET", "foo")).Text.Split(':')[1], null);
+        await RespConnection.OnceAsync(asked, "CONFIG", "SET", "cluster-preferred-endpoint-type", "hostname");
+        try
+        {
+            await RespConnection.OnceAsync(named, "CONFIG", "SET", "cluster-announce-hostname", "localhost");
+            await IsSentToAsync("localhost");
+            await RespConnection.OnceAsync(named, "CONFIG", "SET", "cluster-announce-hostname", "");
+            await IsSentToAsync("127.0.0.1");
+        }
+        finally
+        {
+            await RespConnection.OnceAsync(asked, "CONFIG", "SET", "cluster-preferred-endpoint-type", "ip");
+        }
+
+        Task IsSentToAsync(string host) => Eventually.TrueAsync($"MOVED to {host}", async () => (await RespConnection.OnceAsync(asked, "GET", "foo")).Text == $"MOVED 12182 {host}:{named}");
+    }
+
+    [RequiresProgram("redis-cli")]
+    public async Task The_time_limit_that_redis_cli_sets_is_that_of_all_sentinels()
+    {
+        (int code, string output) = await TestProcess.RunAsync("redis-cli", "--cluster", "set-timeout", $"127.0.0.1:{shared.SeedPorts.First()}", "12345");
+        Assert.True(code == 0 && output.Contains("6 OK, 0 ERR", StringComparison.Ordinal), output);
+        foreach (int sentinel in shared.Cluster.SentinelPorts)
+        {
+            await Eventually.TrueAsync($"down-after-milliseconds at {sentinel}", async () =>
+            {
+                RespValue masters = await RespConnection.OnceAsync(sentinel, "SENTINEL", "MASTERS");
+                return masters.Items.Count(master => master.Items.SkipWhile(field => field.Text != "down-after-milliseconds").ElementAt(1).Text == "12345") == SharedShards.Count;
+            });
         }
     }
 

@@ -1,10 +1,11 @@
+using AkkaKv.EndToEnd.Tests.Clients;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Three masters with a replica each, for the tests of clients, one after another.</summary>
-public sealed class SharedShards : IAsyncLifetime
+public sealed class SharedShards : IAsyncLifetime, ISharedServer
 {
     /// <summary>The collection of these tests.</summary>
     public const string Collection = "clients of shards";
@@ -16,6 +17,9 @@ public sealed class SharedShards : IAsyncLifetime
 
     /// <summary>The topology.</summary>
     public LocalCluster Cluster => _cluster ?? throw new InvalidOperationException("not started");
+
+    /// <inheritdoc/>
+    int ISharedServer.Port => Cluster.RouterPort;
 
     /// <summary>The first data node of each shard.</summary>
     public IEnumerable<int> SeedPorts => Enumerable.Range(0, Count).Select(shard => Cluster.BasePort + 1 + (shard * LocalCluster.ShardOffset));

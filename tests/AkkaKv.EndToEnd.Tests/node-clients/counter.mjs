@@ -1,12 +1,21 @@
-// A client of Redis Cluster increments each key that it reads, and says the reply or the error. Usage: node counter.mjs ioredis|node-redis PORT…
+// A client of Redis Cluster increments each key that it reads, and says the reply or the error.
+// Usage: node counter.mjs ioredis|iovalkey|node-redis|valkey-glide PORT…
 import { createInterface } from 'node:readline';
 
 const [library, ...ports] = process.argv.slice(2);
-const client = library === 'ioredis'
-  ? new (await import('ioredis')).Cluster(ports.map(port => ({ host: '127.0.0.1', port: Number(port) })))
-  : (await import('redis')).createCluster({ rootNodes: ports.map(port => ({ url: `redis://127.0.0.1:${port}` })) });
-client.on('error', () => { });
-if (library === 'node-redis') await client.connect();
+const addresses = ports.map(port => ({ host: '127.0.0.1', port: Number(port) }));
+const connect = {
+  'ioredis': async () => new (await import('ioredis')).Cluster(addresses).on('error', () => { }),
+  'iovalkey': async () => new (await import('iovalkey')).Cluster(addresses).on('error', () => { }),
+  'node-redis': async () => (await import('redis')).createCluster({ rootNodes: addresses.map(socket => ({ socket })) }).on('error', () => { }).connect(),
+  'valkey-glide': async () => {
+    const { GlideClusterClient, Logger } = await import('@valkey/valkey-glide');
+    Logger.init('off');
+    // It waits a quarter of a second as it comes, and this machine is busy.
+    return GlideClusterClient.createClient({ addresses, requestTimeout: 10_000, advancedConfiguration: { connectionTimeout: 10_000 } });
+  },
+};
+const client = await connect[library]();
 for await (const key of createInterface({ input: process.stdin }))
-  console.log(await client.incr(key).then(String, error => `${error.constructor.name}: ${error.message}`));
+  console.log(await client.incr(key).then(String, error => `${error.constructor.name}: ${error.message.split('\n')[0]}`));
 process.exit();

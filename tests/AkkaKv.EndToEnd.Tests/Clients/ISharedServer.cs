@@ -1,0 +1,23 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Clients;
+
+/// <summary>What a plain client takes for one server: a data node, or the router of several shards.</summary>
+public interface ISharedServer
+{
+    /// <summary>Its RESP port.</summary>
+    int Port { get; }
+}
+
+/// <summary>What tests do with an <see cref="ISharedServer"/>.</summary>
+public static class SharedServers
+{
+    /// <summary>Sends one request and asserts that it is not refused.</summary>
+    public static async Task<RespValue> CallAsync(this ISharedServer server, params string[] request)
+    {
+        RespValue reply = await RespConnection.OnceAsync(server.Port, request);
+        Assert.False(reply.IsError, reply.Text);
+        return reply;
+    }
+}
