@@ -98,7 +98,7 @@ public sealed class RedisProgramTests : IDisposable
 
         // A link with Redis's name does as well as the first argument.
         string link = Path.Combine(_directory.FullName, "redis-server");
-        File.CreateSymbolicLink(link, Path.Combine(AppContext.BaseDirectory, "akkakv"));
+        File.CreateSymbolicLink(link, TestProcess.Program);
         using TestProcess node = TestProcess.Start(link, options);
         await Eventually.TrueAsync("the node has the data", async () => (await RespConnection.OnceAsync(port, "GET", "a")).Text == "1");
     }

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.CommandLine;
 /// <summary><c>syslog-enabled yes</c>, <c>syslog-ident</c> and <c>syslog-facility</c>: the log is in the system's log as well, as a redis-server has it there.</summary>
 public sealed class SyslogTests : IDisposable
 {
-    private static readonly string Executable = Path.Combine(AppContext.BaseDirectory, "akkakv");
+    private static readonly string Executable = TestProcess.Program;
 
     private readonly TestDirectory _directory = new();
 

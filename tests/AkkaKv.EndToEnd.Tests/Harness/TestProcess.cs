@@ -22,6 +22,10 @@ public sealed class TestProcess : IDisposable
             _ = KeepOutputAsync(Path.Combine(KeptOutput, $"{_process.Id}.log"), $"{info.FileName} {string.Join(' ', info.ArgumentList)}");
     }
 
+    /// <summary>The <c>akkakv</c> that was built with these tests, unless TESTED_PROGRAM names another. A published one starts in half the time.</summary>
+    public static string Program { get; } =
+        Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "akkakv.exe" : "akkakv");
+
     /// <summary>Its process id.</summary>
     public int Id => _process.Id;
 
@@ -46,14 +50,13 @@ public sealed class TestProcess : IDisposable
         return new TestProcess(info);
     }
 
-    /// <summary>Starts <c>akkakv</c>, the one that was built with these tests.</summary>
+    /// <summary>Starts <see cref="Program"/>.</summary>
     public static TestProcess AkkaKv(params string[] arguments) => AkkaKv(new Dictionary<string, string>(), arguments);
 
     /// <summary>Starts <c>akkakv</c> with variables added to its environment.</summary>
     public static TestProcess AkkaKv(IReadOnlyDictionary<string, string> environment, params string[] arguments)
     {
-        string name = OperatingSystem.IsWindows() ? "akkakv.exe" : "akkakv";
-        var info = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, name));
+        var info = new ProcessStartInfo(Program);
         foreach (string argument in arguments)
             info.ArgumentList.Add(argument);
         foreach ((string variable, string value) in environment)

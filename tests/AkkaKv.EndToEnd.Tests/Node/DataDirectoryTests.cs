@@ -119,7 +119,7 @@ public sealed class DataDirectoryTests : IDisposable
             Assert.Equal(0, (await TestProcess.RunAsync("chown", owner, directory)).ExitCode);
         string[] node =
         [
-            "env", "DOTNET_RUNNING_IN_CONTAINER=true", Path.Combine(AppContext.BaseDirectory, "akkakv"),
+            "env", "DOTNET_RUNNING_IN_CONTAINER=true", TestProcess.Program,
             "node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", "akkakv.name=some", "--set", $"akkakv.data-dir={directory}",
         ];
         var (code, output) = isRoot ? await TestProcess.RunAsync("setpriv", ["--bounding-set=-dac_override", .. node]) : await TestProcess.RunAsync(node[0], node[1..]);

@@ -60,7 +60,7 @@ public sealed class OpenFileLimitTests : IDisposable
     /// <summary>Also root is held by the limit then.</summary>
     private TestProcess Start(int openFiles, int port, params string[] more)
     {
-        string[] limited = ["prlimit", $"--nofile={openFiles}", Path.Combine(AppContext.BaseDirectory, "akkakv"),
+        string[] limited = ["prlimit", $"--nofile={openFiles}", TestProcess.Program,
             "node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={_directory.FullName}", .. more];
         return Environment.UserName == "root" ? TestProcess.Start("setpriv", ["--bounding-set=-sys_resource", .. limited]) : TestProcess.Start(limited[0], limited[1..]);
     }

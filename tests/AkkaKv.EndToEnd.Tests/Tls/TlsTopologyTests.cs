@@ -26,7 +26,7 @@ public sealed class TlsTopologyTests
         await Assert.ThrowsAnyAsync<Exception>(() => RespConnection.OnceAsync(basePort, "PING"));
 
         var (code, _) = await TestProcess.RunAsync(
-            Path.Combine(AppContext.BaseDirectory, "akkakv"), "ping", $"127.0.0.1:{basePort + 11}", "--ca-file", Path.Combine(directory.FullName, "ca.crt"),
+            TestProcess.Program, "ping", $"127.0.0.1:{basePort + 11}", "--ca-file", Path.Combine(directory.FullName, "ca.crt"),
             "--cert-file", Path.Combine(directory.FullName, "node.crt"), "--key-file", Path.Combine(directory.FullName, "node.key"));
         Assert.Equal(0, code);
 
