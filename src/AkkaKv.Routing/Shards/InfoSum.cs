@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Shards;
 
@@ -10,10 +11,13 @@ namespace AkkaKv.Routing.Shards;
 /// </summary>
 internal static class InfoSum
 {
+    /// <summary>The end of a field's name that has another one's size for people.</summary>
+    private const string Human = "_human";
+
     private static readonly FrozenSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
-        + "blocked_clients clients_in_timeout_table").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "used_memory_peak blocked_clients clients_in_timeout_table").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     public static string Of(IReadOnlyList<string> texts)
     {
@@ -24,7 +28,7 @@ internal static class InfoSum
             var name = line[..Math.Max(0, line.IndexOf(':'))];
             if (IsDatabase(name))
                 continue;
-            text.Append(Summed.Contains(name) ? $"{name}:{Sum(fields.Select(one => one.GetValueOrDefault(name, "0")))}" : line).Append("\r\n");
+            text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
             if (line == "# Keyspace")
                 WriteDatabases(fields, text);
         }
@@ -37,8 +41,16 @@ internal static class InfoSum
 
     private static bool IsDatabase(string name) => name.StartsWith("db", StringComparison.Ordinal) && name.Length > 2 && name.AsSpan(2).ContainsAnyExceptInRange('0', '9') is false;
 
-    private static string Sum(IEnumerable<string> numbers) =>
-        numbers.Sum(number => decimal.TryParse(number, CultureInfo.InvariantCulture, out var value) ? value : 0).ToString(CultureInfo.InvariantCulture);
+    /// <summary>Null: the field is not summed up.</summary>
+    private static string? SumOf(string name, Dictionary<string, string>[] fields)
+    {
+        var isHuman = name.EndsWith(Human, StringComparison.Ordinal);
+        var number = isHuman ? name[..^Human.Length] : name;
+        if (!Summed.Contains(number))
+            return null;
+        var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
+        return isHuman ? HumanSize.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
+    }
 
     /// <summary><c>db0:keys=3,expires=1,avg_ttl=70</c>: everything but the time is a sum, and the time is the mean of all that expire.</summary>
     private static void WriteDatabases(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)

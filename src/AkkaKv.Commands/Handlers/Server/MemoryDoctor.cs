@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
@@ -27,7 +28,7 @@ internal static class MemoryDoctor
 
         string state = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Keys} keys; {MemorySize.Format(memory.Used)} used, of it {MemorySize.Format(memory.DataSet)} keys and values; {MemorySize.Format(memory.Resident)} resident.\n");
+            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, of it {HumanSize.Format(memory.DataSet)} keys and values; {HumanSize.Format(memory.Resident)} resident.\n");
         return findings.Count == 0
             ? state + "No problem found.\n"
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
@@ -65,37 +66,37 @@ internal static class MemoryDoctor
         if (peak > memory.Used * 3 / 2)
         {
             findings.Add(
-                $"Memory was at {MemorySize.Format(peak)} once, more than one and a half times what it is now. That explains a resident size that is high for a few seconds; MEMORY PURGE gives free pages back at once.");
+                $"Memory was at {HumanSize.Format(peak)} once, more than one and a half times what it is now. That explains a resident size that is high for a few seconds; MEMORY PURGE gives free pages back at once.");
         }
 
         if (memory.Fragmentation > 1.4 && memory.Store.Active - memory.Store.Used > 10 * Mega)
         {
             findings.Add(
-                $"{MemorySize.Format(memory.Store.Active - memory.Store.Used)} lie in gaps between keys: many keys were removed among others that stayed. "
+                $"{HumanSize.Format(memory.Store.Active - memory.Store.Used)} lie in gaps between keys: many keys were removed among others that stayed. "
                 + (engine.Settings.ActiveDefrag ? "They are being closed." : "CONFIG SET activedefrag yes closes them."));
         }
 
         if (memory.Store.Resident - memory.Store.Active > Math.Max(10 * Mega, memory.Store.Active / 10))
         {
             findings.Add(
-                $"{MemorySize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system by and by, or at once with MEMORY PURGE.");
+                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system by and by, or at once with MEMORY PURGE.");
         }
 
         if (memory.ReplicaClients > 10 * Mega && memory.ReplicaClients > memory.Used / 10)
         {
-            findings.Add($"{MemorySize.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
+            findings.Add($"{HumanSize.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
         }
 
         if (memory.NormalClients > 10 * Mega && memory.NormalClients > memory.Used / 10)
         {
             findings.Add(
-                $"The connections of clients take {MemorySize.Format(memory.NormalClients)}: CLIENT LIST shows in tot-mem which; a client that does not read its replies is bounded by client-output-buffer-limit.");
+                $"The connections of clients take {HumanSize.Format(memory.NormalClients)}: CLIENT LIST shows in tot-mem which; a client that does not read its replies is bounded by client-output-buffer-limit.");
         }
 
         if (memory.Snapshots > memory.Used / 4)
         {
             findings.Add(
-                $"Running snapshots keep {MemorySize.Format(memory.Snapshots)} of old values, because much is written while they run. A replica that loads slowly is the usual reason.");
+                $"Running snapshots keep {HumanSize.Format(memory.Snapshots)} of old values, because much is written while they run. A replica that loads slowly is the usual reason.");
         }
     }
 }

@@ -1,0 +1,17 @@
+using System.Globalization;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>Sizes as Redis writes them for people.</summary>
+public static class HumanSize
+{
+    /// <summary><c>1.50M</c>, as INFO's _human fields.</summary>
+    public static string Format(long bytes) => bytes switch
+    {
+        < 1L << 10 => string.Create(CultureInfo.InvariantCulture, $"{bytes}B"),
+        < 1L << 20 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1024.0:0.00}K"),
+        < 1L << 30 => string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * 1024):0.00}M"),
+        < 1L << 40 => string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * 1024 * 1024):0.00}G"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * 1024 * 1024 * 1024):0.00}T"),
+    };
+}
