@@ -71,7 +71,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     }
 
     /// <summary>From now on the keys as they are now can be copied, and writes are kept. False: there are too many snapshots already.</summary>
-    public bool TryBeginCopy()
+    public bool TryBeginCopy(bool gathersStrings)
     {
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
             return false;
@@ -81,7 +81,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
             isMoving.AsSpan(first, last - first + 1).Fill(true);
-        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], host.NowMs);
+        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], host.NowMs) { GathersStrings = gathersStrings };
         return true;
     }
 

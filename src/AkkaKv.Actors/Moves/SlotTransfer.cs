@@ -49,6 +49,7 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private int _isTold;
     private long _commandsSeen;
     private volatile bool _rests;
+    private bool _isMsetRefused;
 
     public SlotTransfer(MoveHost host, SlotMove move) => (_host, Move) = (host, move);
 
@@ -292,12 +293,14 @@ internal sealed class SlotTransfer : IKeyspaceWork
             return;
         }
 
+        // It may be renamed there, or not allowed to this node's user.
+        _isMsetRefused |= error.Contains("'mset'", StringComparison.OrdinalIgnoreCase);
         Retry($"the new master says: {error}");
     }
 
     private void BeginCopy()
     {
-        if (!_feed!.TryBeginCopy())
+        if (!_feed!.TryBeginCopy(gathersStrings: !_isMsetRefused))
         {
             _host.Later(RetryAfterMs, Tick);
             return;

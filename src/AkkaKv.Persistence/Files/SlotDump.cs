@@ -24,6 +24,9 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     private KeyCommands? _commands;
     private bool _isInside;
 
+    /// <summary>Whether short strings go together, by MSET.</summary>
+    public bool GathersStrings { get; init; } = true;
+
     /// <summary>Whether everything is in a piece.</summary>
     public bool IsComplete { get; private set; }
 
@@ -66,7 +69,10 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
             return;
         KeyCount++;
         _commands!.Select(database);
-        _commands.Gather(entry);
+        if (GathersStrings)
+            _commands.Gather(entry);
+        else
+            _commands.Write(entry);
     }
 
     private void Write(int database, in SnapshotPart part)
