@@ -133,13 +133,7 @@ internal sealed class RefusedRequests(long bytesMax)
         if (kept == 0)
             return _batch;
         var bytes = new byte[kept];
-        for (var taken = 0; taken < kept;)
-        {
-            var part = _sent.First.Span[..Math.Min(_sent.First.Length, kept - taken)];
-            part.CopyTo(bytes.AsSpan(taken));
-            taken += part.Length;
-            _sent.Consume(part.Length);
-        }
+        _sent.MoveFirstTo(bytes);
         _parser.Parse(bytes, 0, kept, _batch, out _);
         return _batch;
     }

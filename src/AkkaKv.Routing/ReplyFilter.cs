@@ -9,6 +9,9 @@ internal sealed class ReplyFilter
     private bool _isOff;
     private bool _skipsNext;
 
+    /// <summary>The client is to see the next reply.</summary>
+    public bool ShowsNext => !_isOff && !_skipsNext;
+
     /// <summary>Takes the command itself. Returns its reply; empty for none.</summary>
     public ReadOnlySpan<byte> Obey(in Arguments request)
     {

@@ -82,6 +82,7 @@ internal sealed class RequestForwarder(
                 break;
             default:
                 _replication.Observe(request);
+                sharing.Unsent++;
                 Expect(kind, request, parked, now, use);
                 break;
         }
@@ -91,9 +92,9 @@ internal sealed class RequestForwarder(
             RequestWriter.Write(toUpstream, request);
     }
 
-    private void Expect(RequestKind kind, in Arguments request, in Parked parked, long now, SharedUse use)
+    /// <summary>Takes note of a request that the master gets, and will answer.</summary>
+    public void Expect(RequestKind kind, in Arguments request, in Parked parked, long now, SharedUse use)
     {
-        sharing.Unsent++;
         var isRemembered = SessionMemory.IsRemembered(kind);
         var isWatched = transaction.IsWatching;
         memory.Anticipate(kind, request);

@@ -87,6 +87,8 @@ public sealed class RouterSession
     /// <summary>The client's connection has ended by something that only that can answer.</summary>
     internal bool HasEnded { get; private set; }
 
+    private bool TakesRequests => _link.TakesRequests && !_inFlight.IsAnyRefused && !_introduction.IsUnderWay;
+
     /// <summary>Only an AkkaKv calls the client by its number, and tells its successor of scripts when it gives its role away.</summary>
     private bool HasWhatNextMasterLacks =>
         _memory.EndsWithMaster || (_memory.KnowsId && !_introduction.HasItsId) || (_memory.UsesScripts && !(_link.HandsOver && _introduction.HasItsId));
@@ -234,6 +236,18 @@ public sealed class RouterSession
         Take(request, isAnswered, use);
     }
 
+    /// <summary>Whether plain requests may go to the shared connection without this session, which has nothing to say about them. If so, it takes them for sent.</summary>
+    internal bool TryBypass(long now)
+    {
+        if (!TakesRequests || !_switch.IsSettled(now) || !_parked.IsEmpty || _transaction.IsBegun || _transaction.IsWatching || IsClosing)
+            return false;
+        _link.Use();
+        return true;
+    }
+
+    /// <summary>A plain request has gone to the shared connection without this session; its reply comes here.</summary>
+    internal void Adopt(in Arguments request, SharedUse use, long now) => _forwarder.Expect(RequestKinds.Of(request), request, parked: default, now, use);
+
     /// <summary>Another shard's session of the same client becomes what this one is: as which user, in which database, and so on.</summary>
     internal void Introduce(RouterSession other, long now)
     {
@@ -380,7 +394,7 @@ public sealed class RouterSession
 
     private void Take(in Arguments request, bool isAnswered = false, SharedUse use = SharedUse.None)
     {
-        if (_link.TakesRequests && !_inFlight.IsAnyRefused && !_introduction.IsUnderWay && _switch.HasWay(request, _now, ref use))
+        if (TakesRequests && _switch.HasWay(request, _now, ref use))
         {
             _forwarder.Forward(request, isAnswered ? new Parked { IsAnswered = true } : default, _now, use);
             return;

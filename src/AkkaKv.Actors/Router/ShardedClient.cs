@@ -270,9 +270,11 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             {
                 if (place != _place)
                     return;
-                _client._session.SharedInput(_shard, bytes, Now);
+                var mayWait = _client._session.SharedInput(_shard, bytes, Now);
                 if (_client.IsBehind)
                     _client._session.StopSharing(_shard, Now);
+                else if (!mayWait)
+                    return;
                 _client.AskForTicks();
             }
         }

@@ -22,7 +22,7 @@ internal sealed class PendingAnswer
     /// <summary>Whether there is something in <see cref="Early"/>.</summary>
     public bool HasEarly => _early is { IsEmpty: false };
 
-    /// <summary>What <see cref="EndShort"/> was given.</summary>
+    /// <summary>What <see cref="EndShort(ReadOnlySpan{byte})"/> was given.</summary>
     public ReadOnlySpan<byte> Short => _short.AsSpan(0, _shortLength);
 
     /// <summary>The client gets a shard's reply as it is, and nothing of it is kept yet.</summary>
@@ -84,12 +84,19 @@ internal sealed class PendingAnswer
     }
 
     /// <summary>A plain answer has come, in no more than <see cref="ShortMax"/> bytes.</summary>
-    public void EndShort(ReadOnlySpan<byte> reply)
+    public void EndShort(ReadOnlySpan<byte> reply) => reply.CopyTo(EndShort(reply.Length));
+
+    /// <summary>A plain answer has come; takes it from the beginning of <paramref name="replies"/>.</summary>
+    public void EndWith(OutputBuffer replies, int length)
     {
-        if (_short.Length < reply.Length)
-            _short = new byte[BitOperations.RoundUpToPowerOf2((uint)reply.Length)];
-        reply.CopyTo(_short);
-        (_shortLength, IsComplete) = (reply.Length, true);
+        if (length <= ShortMax)
+        {
+            replies.MoveFirstTo(EndShort(length));
+            return;
+        }
+
+        replies.MoveFirstTo(Early, length);
+        End();
     }
 
     /// <summary>One of the parts is whole.</summary>
@@ -103,5 +110,13 @@ internal sealed class PendingAnswer
         else
             ReplyJoin.Write(Join, _parts!, Places, Early);
         End();
+    }
+
+    private Span<byte> EndShort(int length)
+    {
+        if (_short.Length < length)
+            _short = new byte[BitOperations.RoundUpToPowerOf2((uint)length)];
+        (_shortLength, IsComplete) = (length, true);
+        return _short.AsSpan(0, length);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class ShardLane : IRouterEffects
     /// <summary>The client at this shard's master.</summary>
     public RouterSession Session { get; }
 
+    /// <summary>What goes past that session.</summary>
+    public DirectLane Direct { get; } = new();
+
     /// <summary>The answers that the next replies belong to, each with the number of the part.</summary>
     public Queue<(PendingAnswer Answer, int Part, SentRequest? Sent)> Awaited { get; } = new();
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Routing.Shards;
 internal sealed class ShardedReplies(ShardedSession session)
 {
     /// <summary>So much is worth a packet of its own.</summary>
-    private const int GatheredMax = 8 * 1024;
+    public const int GatheredMax = 8 * 1024;
 
     private readonly Queue<PendingAnswer> _order = new();
     private readonly Stack<PendingAnswer> _unused = new();
@@ -194,17 +194,8 @@ internal sealed class ShardedReplies(ShardedSession session)
     private static void Move(OutputBuffer from, long length, OutputBuffer to)
     {
         if (length == from.Length)
-        {
             from.MoveJoinedTo(to);
-            return;
-        }
-
-        while (length > 0)
-        {
-            var part = from.First.Span[..(int)Math.Min(from.First.Length, length)];
-            to.Write(part);
-            length -= part.Length;
-            from.Consume(part.Length);
-        }
+        else
+            from.MoveFirstTo(to, length);
     }
 }

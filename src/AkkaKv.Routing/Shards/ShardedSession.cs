@@ -22,7 +22,8 @@ public sealed class ShardedSession
     private readonly IRequestPlaces _places;
     private readonly RouterLimits _limits;
     private readonly Func<SlotMap?> _map;
-    private readonly long _clientId;
+    private readonly ShardLanes _lanes;
+    private readonly DirectRequests _direct;
     private readonly ShardedTransaction _transaction;
     private readonly ShardedReplies _replies;
     private readonly SpreadRequests _several;
@@ -30,13 +31,11 @@ public sealed class ShardedSession
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
     private readonly List<int> _keys = [];
-    private readonly List<ShardLane?> _lanes = [];
     private readonly Queue<(OwnedArguments Request, long Since)> _held = new();
 
     /// <summary>The subscription that waits at the front is known to the other shards.</summary>
     private bool _isAnnounced;
 
-    private int _home = -1;
     private long _heldBytes;
     private long _now;
 
@@ -53,9 +52,11 @@ public sealed class ShardedSession
     /// <param name="clientId">The client's number, which nobody else has or had.</param>
     public ShardedSession(IShardEffects effects, IRequestPlaces places, RouterLimits limits, Func<SlotMap?> map, long clientId)
     {
-        (_effects, _places, _limits, _map, _clientId) = (effects, places, limits, map, clientId);
+        (_effects, _places, _limits, _map) = (effects, places, limits, map);
+        _lanes = new ShardLanes(this, effects, limits, map, clientId);
         _transaction = new ShardedTransaction(this);
         _replies = new ShardedReplies(this);
+        _direct = new DirectRequests(_replies, effects, limits);
         _several = new SpreadRequests(this, _replies);
         Moved = new MovedRequests(this, map);
         Channels = new MovedChannels(this, map);
@@ -64,30 +65,18 @@ public sealed class ShardedSession
     internal static ReadOnlySpan<byte> CrossSlot => "-CROSSSLOT Keys in request don't hash to the same slot\r\n"u8;
 
     /// <summary>False while so much is kept that nothing more should be read from the client.</summary>
-    public bool WantsInput
-    {
-        get
-        {
-            foreach (var lane in _lanes)
-            {
-                if (lane is { Session.WantsInput: false })
-                    return false;
-            }
-
-            return _heldBytes < _limits.ParkBytesMax && !_isClosing;
-        }
-    }
+    public bool WantsInput => _heldBytes < _limits.ParkBytesMax && !_isClosing && _lanes.WantInput;
 
     /// <summary>Something waits that only time can end.</summary>
-    public bool IsWaiting => _held.Count > 0 || Moved.IsWaiting || _lanes.Exists(lane => lane is { Session.IsWaiting: true });
+    public bool IsWaiting => _held.Count > 0 || Moved.IsWaiting || _lanes.AreWaiting;
 
     /// <summary>The shard at which the client is for what belongs to none. Not the same for all clients.</summary>
-    internal int HomeShard => _home >= 0 ? _home : _home = FindHome(_map()!);
+    internal int HomeShard => _lanes.Home;
 
     /// <summary>
     /// The shard that the client is at home has no slots any more, and may soon be gone. Nothing is under way, so its connection can end: the next one has another home.
     /// </summary>
-    public bool IsHomeless => _home >= 0 && _map() is { } map && !map.HasSlots(_home) && _replies is { AreAllSent: true, IsListening: false } && !_transaction.IsBegun && !_transaction.IsWatching && _held.Count == 0;
+    public bool IsHomeless => _lanes.IsHomeEmpty && _direct.IsEmpty && _replies is { AreAllSent: true, IsListening: false } && !_transaction.IsBegun && !_transaction.IsWatching && _held.Count == 0;
 
     /// <summary>Bytes from the client in [start, end); returns the position up to which they were taken.</summary>
     public int ClientInput(byte[] buffer, int start, int end, long now)
@@ -102,6 +91,7 @@ public sealed class ShardedSession
             var request = _batch[i];
             if (resting is not null && TrySendPlain(request, resting, isPipelined: i > 0))
                 continue;
+            _direct.HandOver(now);
             if (WebRequest.Begins(request[0]))
                 EndClient();
             else if (_held.Count > 0 || !TrySend(request))
@@ -110,11 +100,13 @@ public sealed class ShardedSession
 
         if (status == ParseStatus.Error && !_isClosing)
         {
+            _direct.HandOver(now);
             Answer(System.Text.Encoding.UTF8.GetBytes($"-{_parser.ErrorMessage}\r\n"));
             _isClosing = true;
         }
 
         _batch.Clear();
+        _direct.Flush();
         _isAtWork = false;
         Settle();
         return consumed;
@@ -123,84 +115,80 @@ public sealed class ShardedSession
     /// <summary>The connection to a shard's master is there.</summary>
     public void UpstreamConnected(int shard)
     {
-        _lanes[shard]?.Session.UpstreamConnected();
+        Enter(shard, _now)?.Session.UpstreamConnected();
         Settle();
     }
 
     /// <summary>Replies of a shard's master; returns how many bytes were taken. The rest must come again with more behind it.</summary>
     public int UpstreamInput(int shard, ReadOnlySpan<byte> bytes, long now)
     {
-        _now = now;
-        var taken = _lanes[shard]?.Session.UpstreamInput(bytes, now) ?? bytes.Length;
+        var taken = Enter(shard, now)?.Session.UpstreamInput(bytes, now) ?? bytes.Length;
         Settle();
         return taken;
     }
 
-    /// <summary>Replies of a shard's master over the connection that the client shares; as they end there, so all are taken.</summary>
-    public void SharedInput(int shard, ReadOnlySpan<byte> bytes, long now)
+    /// <summary>Replies of a shard's master over the connection that the client shares; as they end there, so all are taken. False: <see cref="IsWaiting"/> is as it was.</summary>
+    public bool SharedInput(int shard, ReadOnlySpan<byte> bytes, long now)
     {
-        _now = now;
-        _lanes[shard]?.IsLate = false;
-        _lanes[shard]?.Session.SharedInput(bytes, now);
+        if (!_direct.IsEmpty && _lanes.Find(shard) is { } direct && (bytes = bytes[_direct.Take(direct, bytes)..]).IsEmpty)
+            return false;
+        var lane = Enter(shard, now);
+        lane?.IsLate = false;
+        lane?.Session.SharedInput(bytes, now);
         Settle();
+        return true;
     }
 
     /// <summary>What the client is owed there comes late, or would keep others waiting.</summary>
     public void HeldUp(int shard, long now)
     {
-        _now = now;
-        _lanes[shard]?.IsLate = true;
-        _lanes[shard]?.Session.HeldUp(now);
+        var lane = Enter(shard, now);
+        lane?.IsLate = true;
+        lane?.Session.HeldUp(now);
         Settle();
     }
 
     /// <summary>The client does not read what it gets.</summary>
     public void StopSharing(int shard, long now)
     {
-        _now = now;
-        _lanes[shard]?.Session.StopSharing(now);
+        Enter(shard, now)?.Session.StopSharing(now);
         Settle();
     }
 
     /// <summary>The shared connection is lost.</summary>
     public void SharedLost(int shard, long now)
     {
-        _now = now;
-        _lanes[shard]?.Session.SharedLost(now);
+        Enter(shard, now)?.Session.SharedLost(now);
         Settle();
     }
 
     /// <summary>The connection to a shard's master is lost, or could not be made.</summary>
     public void UpstreamLost(int shard)
     {
-        _lanes[shard]?.Session.UpstreamLost();
+        Enter(shard, _now)?.Session.UpstreamLost();
         Settle();
     }
 
     /// <summary>A shard's master is about to give its role away.</summary>
     public void MasterLeaves(int shard, long now)
     {
-        _now = now;
-        if (shard < _lanes.Count)
-            _lanes[shard]?.Session.MasterLeaves(now);
+        Enter(shard, now)?.Session.MasterLeaves(now);
         Settle();
     }
 
     /// <summary>Another node is the shard's master now.</summary>
     public void MasterMoved(int shard, long now)
     {
-        _now = now;
-        if (shard < _lanes.Count)
-            _lanes[shard]?.Session.MasterMoved(now);
+        Enter(shard, now)?.Session.MasterMoved(now);
         Settle();
     }
 
     /// <summary>Answers what has waited too long.</summary>
     public void Tick(long now)
     {
-        _now = now;
+        Enter(now);
         foreach (var lane in _lanes.ToArray())
-            lane?.Session.Tick(now);
+            lane.Session.Tick(now);
         while (_map() is null && _held.TryPeek(out var held) && now - held.Since >= _limits.ParkTimeoutMs)
         {
             _heldBytes -= held.Request.Size;
@@ -220,7 +208,7 @@ public sealed class ShardedSession
     /// <summary>The slot map may be another one.</summary>
     public void MapChanged(long now)
     {
-        _now = now;
+        Enter(now);
 
         // Who listens, listens at a new shard before anything is published there.
         if (_replies.IsListening && _map() is { } map)
@@ -229,7 +217,7 @@ public sealed class ShardedSession
     }
 
     /// <summary>The shards that the client has talked to.</summary>
-    internal IEnumerable<int> KnownShards => _lanes.OfType<ShardLane>().Select(lane => lane.Shard);
+    internal IEnumerable<int> KnownShards => _lanes.ToArray().Select(lane => lane.Shard);
 
     internal int ShardOf(int slot) => Math.Max(0, _map()!.IndexOfOwner(slot));
 
@@ -245,6 +233,7 @@ public sealed class ShardedSession
     /// <summary>Sends a request to a shard, of which the client hears nothing.</summary>
     internal void SendUnanswered(int shard, in Arguments request)
     {
+        _direct.HandOver(_now);
         var lane = LaneOf(shard);
         lane.Session.Request(request, isAnswered: true, _now);
         lane.IsDirty = true;
@@ -270,8 +259,22 @@ public sealed class ShardedSession
         _hasEnded = true;
     }
 
+    /// <summary>Something happens that the sessions at the shards have to judge, so they have to know all that is under way.</summary>
+    private void Enter(long now)
+    {
+        _now = now;
+        _direct.HandOver(now);
+    }
+
+    private ShardLane? Enter(int shard, long now)
+    {
+        Enter(now);
+        return _lanes.Find(shard);
+    }
+
     private void EndClient()
     {
+        _direct.HandOver(_now);
         _isClosing = true;
         _held.Clear();
         _replies.Clear();
@@ -316,7 +319,7 @@ public sealed class ShardedSession
         return true;
     }
 
-    /// <summary>The common path: a plain request for one slot, while no slots move and nothing waits. False: it is not that, and nothing was done.</summary>
+    /// <summary>A plain request for one slot, while no slots move and nothing waits. False: it is not that, and nothing was done.</summary>
     private bool TrySendPlain(in Arguments request, SlotMap map, bool isPipelined)
     {
         if (_held.Count > 0 || _replies.Awaited is not null || _transaction.IsBegun || Moved.Precede(map))
@@ -326,6 +329,9 @@ public sealed class ShardedSession
         if (use == SharedUse.None || SlotOf(request, out var isCrossing) is not (>= 0 and var slot) || isCrossing)
             return false;
         var lane = LaneOf(Math.Max(0, map.IndexOfOwner(slot)));
+        if (_filter.ShowsNext && _direct.TrySend(lane, request, use, isPipelined, _now))
+            return true;
+        _direct.HandOver(_now);
         var answer = Expect();
         if (isPipelined)
             answer.ComesSoonFrom = lane;
@@ -333,13 +339,6 @@ public sealed class ShardedSession
         lane.Session.Request(request, isAnswered: false, _now, use);
         lane.IsDirty = true;
         return true;
-    }
-
-    /// <summary>Clients are spread over the shards that have slots.</summary>
-    private int FindHome(SlotMap map)
-    {
-        var homes = Enumerable.Range(0, map.Shards.Count).Where(map.HasSlots).ToList();
-        return homes[(int)(_clientId % homes.Count)];
     }
 
     /// <summary>The slot of all keys; -1: there are none. Keys of several slots are crossing.</summary>
@@ -378,14 +377,14 @@ public sealed class ShardedSession
         }
 
         var home = LaneOf(HomeShard);
-        for (var shard = 0; shard < _lanes.Count && kind != RequestKind.Quit; shard++)
+        foreach (var lane in _lanes.ToArray())
         {
-            if (_lanes[shard] is not { } lane || lane == home)
+            if (lane == home || kind == RequestKind.Quit)
                 continue;
             if (lane.Session.IsAsleep)
-                _lanes[shard] = null; // It hears everything when it is needed again.
+                _lanes.Forget(lane);
             else
-                SendUnanswered(shard, request);
+                SendUnanswered(lane.Shard, request);
         }
 
         Send(home.Shard, request);
@@ -517,18 +516,7 @@ public sealed class ShardedSession
         return answer;
     }
 
-    private ShardLane LaneOf(int shard) => shard < _lanes.Count && _lanes[shard] is { } known ? known : AddLane(shard);
-
-    private ShardLane AddLane(int shard)
-    {
-        while (_lanes.Count <= shard)
-            _lanes.Add(null);
-        var lane = _lanes[shard] = new ShardLane(this, _effects, _limits, _clientId, shard);
-        var home = HomeShard;
-        if (shard != home)
-            LaneOf(home).Session.Introduce(lane.Session, _now);
-        return lane;
-    }
+    private ShardLane LaneOf(int shard) => _lanes.Of(shard, _now);
 
     /// <summary>Makes sure that the client is known at every shard that has slots.</summary>
     internal void TalkToAll(SlotMap map)
@@ -555,7 +543,7 @@ public sealed class ShardedSession
         _isAtWork = true;
         do
         {
-            FlushLanes();
+            _lanes.Flush();
             _replies.WriteInOrder();
         }
         while (Moved.Send(_now) || Channels.Send() || SendHeld());
@@ -564,17 +552,6 @@ public sealed class ShardedSession
         _replies.Send(_effects);
         if (_isClosing && _replies.AreAllSent)
             _effects.CloseClient();
-    }
-
-    private void FlushLanes()
-    {
-        for (var shard = 0; shard < _lanes.Count; shard++)
-        {
-            if (_lanes[shard] is not { IsDirty: true } lane)
-                continue;
-            lane.IsDirty = false;
-            lane.Session.Flush();
-        }
     }
 
     private bool SendHeld()

@@ -14,7 +14,7 @@ internal sealed class ConnectionSwitch(
     RouterSession session, IRouterEffects effects, ClientSharing sharing, MasterLink link, InFlightRequests inFlight, Introduction introduction, OutputBuffer toUpstream)
 {
     /// <summary>With so many requests in flight a client is better off alone, and the others are without it.</summary>
-    private const int RequestsMax = 256;
+    public const int RequestsMax = 256;
 
     /// <summary>After so long a client is seen on its own connection again: the master ends those that are idle (<c>timeout</c>), and shows for how long they have been.</summary>
     private const long OwnIdleMaxMs = 5_000;
@@ -41,6 +41,9 @@ internal sealed class ConnectionSwitch(
             ReturnToOwn();
         return !sharing.IsEnding;
     }
+
+    /// <summary>The client shares a connection, which owes it nothing, and has no reason to leave it.</summary>
+    public bool IsSettled(long now) => sharing is { IsOn: true, IsEnding: false } && now - sharing.Since < OwnIdleMaxMs && inFlight.AreAllAnswered;
 
     private void TryShare(long now)
     {
