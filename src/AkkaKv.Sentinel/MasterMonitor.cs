@@ -111,6 +111,7 @@ public sealed class MasterMonitor
         if (_isEnded)
             return;
         State.Now = _clock.Read(now);
+        State.AheadOfHostMs = _clock.AheadMs;
         State.Outbox = outbox;
         if (!_isStarted)
         {

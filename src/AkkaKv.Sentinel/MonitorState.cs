@@ -39,6 +39,9 @@ internal sealed class MonitorState
     /// <summary>The time of the present step, monotonic milliseconds.</summary>
     public long Now { get; set; }
 
+    /// <summary>See <see cref="SteadyClock.AheadMs"/>.</summary>
+    public long AheadOfHostMs { get; set; }
+
     public long StartedAt { get; }
 
     public SentinelOutbox Outbox { get; set; }
@@ -89,6 +92,9 @@ internal sealed class MonitorState
 
     /// <summary>Between two hellos when nothing changes: short enough that a silent peer is noticed within down-after.</summary>
     public long HelloPeriodMs => Math.Clamp(Settings.DownAfterMs / 4, 20, Timings.PublishPeriodMs);
+
+    /// <summary>See <see cref="Beat"/>. By the host's clock, which all monitors have in common.</summary>
+    public long NextBeat(long last, long periodMs) => Beat.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
     /// <summary>The replica that an own failover has made the master already, before the configuration is switched.</summary>
     public WatchedReplica? NewMaster { get; set; }

@@ -213,7 +213,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         // A master that was just added by SENTINEL MONITOR has an entry, but no vote was ever given for it here.
         var seed = (ulong)RandomNumberGenerator.GetInt32(int.MaxValue);
         var monitor = Context.ActorOf(
-            MonitorActor.Props(() => new MasterMonitor(identity, master, timings, voters, remembered, SentinelClock.NowMs, seed), _settings.Sentinel.TlsLinks ? _tls : null, _traffic, SlotMapVersion),
+            MonitorActor.Props(() => new MasterMonitor(identity, master, timings, voters, remembered, SentinelClock.NowMs, seed), _settings.Sentinel.TlsLinks ? _tls : null, _traffic, SlotMapVersion)
+                .WithDispatcher(ActorSystemConfiguration.MonitorDispatcher),
             ChildName(master.Name));
         Context.Watch(monitor);
         foreach (var peer in _peers.Found)

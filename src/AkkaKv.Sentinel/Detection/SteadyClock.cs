@@ -20,6 +20,9 @@ internal sealed class SteadyClock(long now)
     /// <summary>For how long this process stood still before the last reading, in milliseconds; 0 for less than <see cref="StandstillMinMs"/>.</summary>
     public long StoodStillMs { get; private set; }
 
+    /// <summary>By how much the steady time is ahead of the host's, in milliseconds.</summary>
+    public long AheadMs => _differenceMs;
+
     /// <summary>The steady time at the host's time.</summary>
     public long Read(long now)
     {

@@ -118,7 +118,7 @@ public sealed class WriteLease(string masterName, string runId, int term, Instan
             return;
         (HeldUntil, _confirmedFrom) = (end, null);
         RefusesFrom = long.MaxValue;
-        _askAt = Math.Max(_askAt, Math.Min(grant.AskedAt + (grant.LengthMs / 4), HeldUntil));
+        _askAt = Math.Max(_askAt, Math.Min(Beat.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
     /// <summary>Another master has had this epoch, or a later one. While a majority stands behind this one nevertheless, that other had none.</summary>

@@ -218,7 +218,7 @@ internal sealed class InstanceLink
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
     // One PING at a time is enough while it is unanswered for less than a period; then again, as Redis does.
-    private long PingDueAt => (LastPingSentAt ?? _stateSince) + PingPeriodMs;
+    private long PingDueAt => _monitor.NextBeat(LastPingSentAt ?? _stateSince, PingPeriodMs);
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked
         ? asked + Math.Max(infoPeriodMs, _monitor.Timings.PingPeriodMs)

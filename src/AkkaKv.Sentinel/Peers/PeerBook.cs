@@ -15,7 +15,7 @@ internal sealed class PeerBook(
     private long _disputeLoggedAt = long.MinValue / 2;
     private AddressSet _replicas = AddressSet.Empty;
 
-    public long NextDeadline => _lastSent is null ? monitor.Now : _lastSentAt + PeriodMs;
+    public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextBeat(_lastSentAt, PeriodMs);
 
     private long PeriodMs => failover.Phase == FailoverPhase.Leading
         ? Math.Min(LeadingHelloPeriodMs, monitor.HelloPeriodMs)
