@@ -39,6 +39,9 @@ public sealed class SlotRights(string shardName, long leaseMaxMs)
     /// </summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 
+    /// <summary>False: no slot <see cref="IsAwaited"/>, whatever the time is.</summary>
+    public bool MayAwaitAny => _known.Count > 0;
+
     /// <summary>Whether the slot is the shard's, and may not be served yet. One that was handed over nobody else serves.</summary>
     public bool IsAwaited(int slot, long now)
     {

@@ -110,6 +110,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _rights.Owns(slot);
 
+    /// <summary>False, as mostly: no slot <see cref="IsAwaited"/>, and nobody has to read the clock for it.</summary>
+    public bool MayAwaitAny => _rights.MayAwaitAny;
+
     /// <summary>Whether the slot was given to this node's shard a moment ago, and another master may still serve it.</summary>
     public bool IsAwaited(int slot, long nowMs) => _rights.IsAwaited(slot, nowMs);
 

@@ -95,7 +95,7 @@ internal sealed class SlotCheck(CommandEngine engine)
             return Moved(cluster, slots.Foreign);
         }
 
-        if (cluster.IsAwaited(slots.First, engine.Server.TimestampNanoseconds / 1_000_000) && !engine.Replication.IsReplica)
+        if (cluster.MayAwaitAny && cluster.IsAwaited(slots.First, engine.Server.TimestampNanoseconds / 1_000_000) && !engine.Replication.IsReplica)
         {
             return Awaited;
         }

@@ -25,7 +25,9 @@ public sealed class SlotRightsTests
         Assert.True(_rights.Owns(5));
         Assert.True(_rights.IsAwaited(5, now: 1_399));
         Assert.False(_rights.IsAwaited(9000, now: 1_001));
+        Assert.True(_rights.MayAwaitAny);
         Assert.False(_rights.IsAwaited(5, now: 1_400));
+        Assert.False(_rights.MayAwaitAny);
     }
 
     [Fact]
