@@ -7,13 +7,24 @@ internal static class ShardsComparison
 {
     private const int KeysPerShard = 1_000_000;
 
-    private static readonly (string Test, int Pipeline, int Requests, bool IsRouted)[] Rows =
+    private static readonly (string Test, int Pipeline, int Requests, Way Way)[] Rows =
     [
-        ("SET", 16, 600_000, true), ("GET", 16, 600_000, true), ("SET", 1, 50_000, true), ("GET", 1, 50_000, true),
+        ("SET", 16, 600_000, Way.Router), ("GET", 16, 600_000, Way.Router), ("SET", 1, 50_000, Way.Router), ("GET", 1, 50_000, Way.Router),
 
-        // In cluster mode redis-benchmark looks four times a second whether it is done.
-        ("SET", 16, 2_000_000, false), ("GET", 16, 2_000_000, false),
+        // With threads redis-benchmark looks four times a second whether it is done.
+        ("SET", 16, 2_000_000, Way.Masters), ("GET", 16, 2_000_000, Way.Masters), ("SET", 16, 2_000_000, Way.MastersByThreads), ("GET", 16, 2_000_000, Way.MastersByThreads),
     ];
+
+    private enum Way
+    {
+        Router,
+
+        /// <summary>The same client on both sides: one thread, and as many keys in all.</summary>
+        Masters,
+
+        /// <summary>What <c>redis-benchmark --cluster</c> does by itself: a thread and all keys for each master.</summary>
+        MastersByThreads,
+    }
 
     public static int Execute(ShardsOptions options)
     {
@@ -26,19 +37,23 @@ internal static class ShardsComparison
         Console.WriteLine($"| | one master | {options.Shards} shards | shards / one |");
         Console.WriteLine("|---|---|---|---|");
         Print("bytes for each of a million keys at a master", BytesPerKey(one, 1), BytesPerKey(several, options.Shards));
-        foreach (var (name, pipeline, requests, isRouted) in Rows)
+        foreach (var (name, pipeline, requests, way) in Rows)
         {
             var test = BenchmarkTest.Find(name)!;
+            var (toOne, toSeveral, words) = way switch
+            {
+                Way.Router => (test, test, "through the router"),
+                Way.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{test.Keyspace / options.Shards}"), "at the masters"),
+                _ => (test, With(test, "--cluster"), "at the masters, a client's thread for each"),
+            };
             var (alone, shared) = (new List<double>(), new List<double>());
             for (var round = 0; round <= options.Rounds; round++)
             {
-                alone.Add(RedisBenchmark.Rate(isRouted ? one.RouterPort : one.MasterPort(0), test, pipeline, requests));
-                shared.Add(isRouted
-                    ? RedisBenchmark.Rate(several.RouterPort, test, pipeline, requests)
-                    : RedisBenchmark.Rate(several.MasterPort(0), test with { Arguments = ["--cluster", .. test.Arguments] }, pipeline, requests));
+                alone.Add(RedisBenchmark.Rate(way == Way.Router ? one.RouterPort : one.MasterPort(0), toOne, pipeline, requests));
+                shared.Add(RedisBenchmark.Rate(way == Way.Router ? several.RouterPort : several.MasterPort(0), toSeveral, pipeline, requests));
             }
 
-            Print($"{name} -P {pipeline} {(isRouted ? "through the router" : "at the masters")}, thousand/s", Median(alone) / 1000, Median(shared) / 1000);
+            Print($"{name} -P {pipeline} {words}, thousand/s", Median(alone) / 1000, Median(shared) / 1000);
         }
 
         return 0;
@@ -46,6 +61,8 @@ internal static class ShardsComparison
         // The first round warms up.
         double Median(List<double> rates) => rates.Skip(1).Order().ElementAt(options.Rounds / 2);
     }
+
+    private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };
 
     private static void Print(string what, double one, double several) => Console.WriteLine($"| {what} | {one:F1} | {several:F1} | {several / one:F2} |");
 
