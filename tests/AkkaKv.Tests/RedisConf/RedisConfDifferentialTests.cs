@@ -44,6 +44,9 @@ public sealed class RedisConfDifferentialTests
         File.WriteAllText(file, "");
         using RedisServer server = RedisServer.StartWith(file, folder, "--logfile", "redis.log");
         using var redis = new RedisConnection(server);
+
+        // Some of the changes leave clients less memory than the answer to CONFIG GET takes.
+        redis.Do("CLIENT", "NO-EVICT", "on");
         ServerSettings defaults = Read(redis);
         foreach ((string name, string value) in ((string, string)[])[("port", "6379"), ("bind", "* -::*"), ("loglevel", "notice"), ("logfile", "")])
         {
