@@ -42,6 +42,36 @@ public sealed class SlotMoveTests(SharedShards shared)
         Assert.True(counted.Values.Sum() > 1000, $"Only {counted.Values.Sum()} counts.");
     }
 
+    [Fact]
+    public async Task Strings_move_to_a_master_that_refuses_MSET()
+    {
+        int router = shared.Cluster.RouterPort;
+        int slot = AkkaKv.Slots.KeySlot.Of("one by one"u8);
+        await RespConnection.OnceAsync(router, "MSET", "{one by one}a", "1", "{one by one}b", "2");
+        List<(int First, int Last, string Id)> owned = await OwnedAsync();
+        string from = owned.Single(range => range.First <= slot && slot <= range.Last).Id;
+        string to = owned.First(range => range.Id != from).Id;
+        await SetRuleOfMastersAsync("-mset");
+        try
+        {
+            await shared.MoveSlotsAsync(from, slot, slot, to);
+        }
+        finally
+        {
+            await SetRuleOfMastersAsync("+@all");
+        }
+
+        RespValue values = await RespConnection.OnceAsync(router, "MGET", "{one by one}a", "{one by one}b");
+        Assert.Equal(["1", "2"], values.Items.Select(value => value.Text));
+        await shared.MoveSlotsAsync(to, slot, slot, from);
+    }
+
+    private async Task SetRuleOfMastersAsync(string rule)
+    {
+        for (int shard = 1; shard <= SharedShards.Count; shard++)
+            Assert.Equal("OK", (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "ACL", "SETUSER", "default", rule)).Text);
+    }
+
     private async Task<List<(int First, int Last, string Id)>> OwnedAsync()
     {
         RespValue slots = await RespConnection.OnceAsync(shared.SeedPorts.First(), "CLUSTER", "SLOTS");
