@@ -20,6 +20,10 @@ public struct DataDigest
 {
     private const int Size = 20;
 
+    /// <summary>To make one takes longer than to hash an element with it.</summary>
+    [ThreadStatic]
+    private static IncrementalHash? _sha1;
+
     private Digest _digest;
 
     /// <summary>The digest of all databases; forty zeros if they are empty.</summary>
@@ -51,6 +55,13 @@ public struct DataDigest
 
     /// <inheritdoc/>
     public override readonly string ToString() => Convert.ToHexStringLower(_digest);
+
+    private static void Hash(ReadOnlySpan<byte> data, Span<byte> hash)
+    {
+        var sha1 = _sha1 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA1);
+        sha1.AppendData(data);
+        sha1.GetHashAndReset(hash);
+    }
 
     private void AddKey(Entry entry)
     {
@@ -175,7 +186,7 @@ public struct DataDigest
         public void Xor(ReadOnlySpan<byte> data)
         {
             Span<byte> hash = stackalloc byte[Size];
-            SHA1.HashData(data, hash);
+            Hash(data, hash);
             for (var index = 0; index < Size; index++)
                 this[index] ^= hash[index];
         }
@@ -185,7 +196,7 @@ public struct DataDigest
         {
             Xor(data);
             Span<byte> hash = stackalloc byte[Size];
-            SHA1.HashData(this, hash);
+            Hash(this, hash);
             hash.CopyTo(this);
         }
     }
