@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Configuration;
@@ -21,7 +22,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TestDirectory _directory = new();
-    private readonly ActorSystem _system = ActorSystem.Create("group", ConfigurationFactory.ParseString("akka.loglevel = WARNING"));
+    private readonly ActorSystem _system = ActorSystem.Create("group", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
     private readonly List<IActorRef> _ours = [];
     private readonly List<TestProcess> _redis = [];
     private readonly int _masterPort;

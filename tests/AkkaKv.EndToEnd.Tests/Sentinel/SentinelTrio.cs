@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Configuration;
@@ -22,7 +23,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TestDirectory _directory = new();
-    private readonly ActorSystem _system = ActorSystem.Create("trio", ConfigurationFactory.ParseString("akka.loglevel = WARNING"));
+    private readonly ActorSystem _system = ActorSystem.Create("trio", ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(ActorSystemConfiguration.Defaults));
     private readonly IActorRef[] _sentinels = new IActorRef[Count];
     private readonly Dictionary<int, TestProcess> _servers = [];
 
