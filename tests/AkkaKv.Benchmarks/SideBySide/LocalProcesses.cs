@@ -9,6 +9,9 @@ internal sealed class LocalProcesses : IDisposable
     /// <summary>The next shard's ports are so much higher.</summary>
     public const int ShardOffset = 100;
 
+    /// <summary>After a standstill its masters have their leases again within so long.</summary>
+    private const int CatchUpMs = 500;
+
     private readonly Process _parent;
     private readonly List<(string Role, int Id)> _children = [];
 
@@ -50,11 +53,31 @@ internal sealed class LocalProcesses : IDisposable
         process.Kill();
     }
 
+    /// <summary>Has all of it stand still while something else is measured: at rest it takes processor time, too.</summary>
+    public T StillDuring<T>(Func<T> measure)
+    {
+        Signal("-STOP", _children.Select(child => child.Id));
+        try
+        {
+            return measure();
+        }
+        finally
+        {
+            Signal("-CONT", _children.Select(child => child.Id));
+            Thread.Sleep(CatchUpMs);
+        }
+    }
+
     public void Dispose()
     {
-        using (var kill = Process.Start("kill", [$"{_parent.Id}"]))
-            kill.WaitForExit();
+        Signal("-TERM", [_parent.Id]);
         _parent.WaitForExit();
         _parent.Dispose();
+    }
+
+    private static void Signal(string signal, IEnumerable<int> processes)
+    {
+        using var kill = Process.Start("kill", [signal, .. processes.Select(id => $"{id}")]);
+        kill.WaitForExit();
     }
 }

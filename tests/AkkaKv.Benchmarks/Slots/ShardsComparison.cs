@@ -49,17 +49,19 @@ internal static class ShardsComparison
             var (alone, shared) = (new List<double>(), new List<double>());
             for (var round = 0; round <= options.Rounds; round++)
             {
-                alone.Add(RedisBenchmark.Rate(way == Way.Router ? one.RouterPort : one.MasterPort(0), toOne, pipeline, requests));
-                shared.Add(RedisBenchmark.Rate(way == Way.Router ? several.RouterPort : several.MasterPort(0), toSeveral, pipeline, requests));
+                alone.Add(several.StillDuring(() => RedisBenchmark.Rate(way == Way.Router ? one.RouterPort : one.MasterPort(0), toOne, pipeline, requests)));
+                shared.Add(one.StillDuring(() => RedisBenchmark.Rate(way == Way.Router ? several.RouterPort : several.MasterPort(0), toSeveral, pipeline, requests)));
             }
 
-            Print($"{name} -P {pipeline} {words}, thousand/s", Median(alone) / 1000, Median(shared) / 1000);
+            // The machine's speed changes from minute to minute, so each round has a ratio of its own. The first one warms up.
+            var ratios = shared.Zip(alone, (ofSeveral, ofOne) => ofSeveral / ofOne).Skip(1).ToList();
+            Console.WriteLine(
+                $"| {name} -P {pipeline} {words}, thousand/s | {Median(alone.Skip(1)) / 1000:F1} | {Median(shared.Skip(1)) / 1000:F1} | {Median(ratios):F2} ({ratios.Min():F2} to {ratios.Max():F2}) |");
         }
 
         return 0;
 
-        // The first round warms up.
-        double Median(List<double> rates) => rates.Skip(1).Order().ElementAt(options.Rounds / 2);
+        double Median(IEnumerable<double> values) => values.Order().ElementAt(options.Rounds / 2);
     }
 
     private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };
