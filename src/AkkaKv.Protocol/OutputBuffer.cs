@@ -67,6 +67,14 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     /// <summary>Appends a copy of <paramref name="bytes"/>, of any length.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
+        if (_tail is { } last && bytes.Length <= last.Free && !bytes.IsEmpty)
+        {
+            bytes.CopyTo(last.Bytes.AsSpan(last.End));
+            last.End += bytes.Length;
+            Length += bytes.Length;
+            return;
+        }
+
         while (bytes.Length > 0)
         {
             if (bytes.Length >= LargeWriteMin && (_tail?.Free ?? 0) == 0)

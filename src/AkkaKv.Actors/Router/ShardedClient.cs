@@ -111,6 +111,8 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
         lock (_gate)
         {
             InputStart = _session.ClientInput(Buffer, InputStart, InputEnd, Now);
+            if (_session.WasInputDirect && !_isClientPaused)
+                return true;
             _isClientPaused = !MayRead;
             AskForTicks();
             return !_isClientPaused;

@@ -70,6 +70,9 @@ public sealed class ShardedSession
     /// <summary>Something waits that only time can end.</summary>
     public bool IsWaiting => _held.Count > 0 || Moved.IsWaiting || _lanes.AreWaiting;
 
+    /// <summary>All that <see cref="ClientInput"/> has taken last went past the sessions, so <see cref="WantsInput"/> and <see cref="IsWaiting"/> are as they were.</summary>
+    public bool WasInputDirect { get; private set; }
+
     /// <summary>The shard at which the client is for what belongs to none. Not the same for all clients.</summary>
     internal int HomeShard => _lanes.Home;
 
@@ -82,7 +85,7 @@ public sealed class ShardedSession
     public int ClientInput(byte[] buffer, int start, int end, long now)
     {
         _now = now;
-        _isAtWork = true;
+        (_isAtWork, WasInputDirect) = (true, !_isClosing);
         _batch.Clear();
         var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
         var resting = _map() is { Moves.Count: 0 } map ? map : null;
@@ -91,7 +94,7 @@ public sealed class ShardedSession
             var request = _batch[i];
             if (resting is not null && TrySendPlain(request, resting, isPipelined: i > 0))
                 continue;
-            _direct.HandOver(now);
+            Enter(now);
             if (WebRequest.Begins(request[0]))
                 EndClient();
             else if (_held.Count > 0 || !TrySend(request))
@@ -100,7 +103,7 @@ public sealed class ShardedSession
 
         if (status == ParseStatus.Error && !_isClosing)
         {
-            _direct.HandOver(now);
+            Enter(now);
             Answer(System.Text.Encoding.UTF8.GetBytes($"-{_parser.ErrorMessage}\r\n"));
             _isClosing = true;
         }
@@ -108,7 +111,8 @@ public sealed class ShardedSession
         _batch.Clear();
         _direct.Flush();
         _isAtWork = false;
-        Settle();
+        if (!WasInputDirect)
+            Settle();
         return consumed;
     }
 
@@ -233,7 +237,7 @@ public sealed class ShardedSession
     /// <summary>Sends a request to a shard, of which the client hears nothing.</summary>
     internal void SendUnanswered(int shard, in Arguments request)
     {
-        _direct.HandOver(_now);
+        Enter(_now);
         var lane = LaneOf(shard);
         lane.Session.Request(request, isAnswered: true, _now);
         lane.IsDirty = true;
@@ -262,7 +266,7 @@ public sealed class ShardedSession
     /// <summary>Something happens that the sessions at the shards have to judge, so they have to know all that is under way.</summary>
     private void Enter(long now)
     {
-        _now = now;
+        (_now, WasInputDirect) = (now, false);
         _direct.HandOver(now);
     }
 
@@ -274,7 +278,7 @@ public sealed class ShardedSession
 
     private void EndClient()
     {
-        _direct.HandOver(_now);
+        Enter(_now);
         _isClosing = true;
         _held.Clear();
         _replies.Clear();
@@ -331,7 +335,7 @@ public sealed class ShardedSession
         var lane = LaneOf(Math.Max(0, map.IndexOfOwner(slot)));
         if (_filter.ShowsNext && _direct.TrySend(lane, request, use, isPipelined, _now))
             return true;
-        _direct.HandOver(_now);
+        Enter(_now);
         var answer = Expect();
         if (isPipelined)
             answer.ComesSoonFrom = lane;

@@ -13,6 +13,7 @@ public sealed class DirectRequestsTests
     {
         var sides = Sharing();
         sides.Send("GET a", "INCR b", "SET c 1", "GET b");
+        Assert.True(sides.Session.WasInputDirect);
         Assert.Equal(["INCR b", "GET b"], sides.SharedAt(0));
         Assert.False(Reply(sides, 2, "$-1\r\n"));
         Assert.False(Reply(sides, 0, ":1\r\n$1\r\n1\r\n"));
@@ -96,6 +97,7 @@ public sealed class DirectRequestsTests
     {
         var sides = Sharing();
         sides.Send([.. Enumerable.Repeat("INCR b", 300)]);
+        Assert.False(sides.Session.WasInputDirect);
         Assert.Equal(256, sides.SharedAt(0).Length);
         sides.ReplyShared(0, Counts(1, 256));
         Assert.Equal(44, sides.At(0).Length);
