@@ -1,4 +1,5 @@
 using AkkaKv.Protocol;
+using AkkaKv.Routing.Sharing;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Shards;
@@ -22,8 +23,10 @@ internal sealed record SentRequest(IReadOnlyList<OwnedArguments> Requests, bool 
 /// Copies are kept while slots move, and of requests that wait.
 /// </summary>
 /// <param name="session">The client.</param>
+/// <param name="several">Sends what is for several shards.</param>
+/// <param name="keys">Finds keys.</param>
 /// <param name="map">The slot map; null: it is not known.</param>
-internal sealed class MovedRequests(ShardedSession session, Func<SlotMap?> map)
+internal sealed class MovedRequests(ShardedSession session, SpreadRequests several, RequestKeys keys, Func<SlotMap?> map)
 {
     /// <summary>News of the slot map are never later than that, if there are any.</summary>
     private const long PatienceMs = 2_000;
@@ -84,14 +87,14 @@ internal sealed class MovedRequests(ShardedSession session, Func<SlotMap?> map)
         {
             if (next.Sent.Requests.Count == 0 || next.Sent.IsWatched || now - next.Since >= PatienceMs)
             {
-                session.AnswerMoved(next.Answer, next.Part, next.Sent.IsWatched);
+                GiveUp(next.Answer, next.Part, next.Sent.IsWatched);
             }
             else
             {
-                var shard = session.ShardOfKeys(next.Sent.Requests);
+                var shard = ShardOfFirstKey(next.Sent.Requests);
                 if (shard == next.From && current.Version <= _copiedBy)
                     break;
-                session.SendAgain(next.Sent, next.Answer, next.Part);
+                SendAgain(shard, next.Sent, next.Answer, next.Part, now);
             }
 
             _redirected.Dequeue();
@@ -99,5 +102,46 @@ internal sealed class MovedRequests(ShardedSession session, Func<SlotMap?> map)
         }
 
         return isAny;
+    }
+
+    private int ShardOfFirstKey(IReadOnlyList<OwnedArguments> requests)
+    {
+        foreach (var request in requests)
+        {
+            keys.Find(request.View);
+            if (keys.Places is [var first, ..])
+                return session.ShardOf(KeySlot.Of(request.View[first]));
+        }
+
+        return session.HomeShard;
+    }
+
+    /// <summary>The keys of what was refused may have gone to several shards.</summary>
+    private void SendAgain(int shard, SentRequest sent, PendingAnswer answer, int part, long now)
+    {
+        foreach (var before in sent.Requests.SkipLast(1))
+            session.SendUnanswered(shard, before.View);
+        var request = sent.WaitsUntil is { } end && end != BlockingTime.Endless ? BlockingTime.WithRest(sent.Requests[^1].View, end - now).View : sent.Requests[^1].View;
+        var spread = keys.Find(request);
+        if (sent.Requests.Count == 1 && spread.To == SpreadTo.Parts && keys.Places.Exists(place => session.ShardOf(KeySlot.Of(request[place])) != shard))
+            several.SendParts(spread, request, keys.Places, (answer, part));
+        else
+            session.Send(shard, request, answer, part, SharedUse.None, sent);
+    }
+
+    /// <summary>What was refused cannot be sent again: the client is told that nothing was executed.</summary>
+    private void GiveUp(PendingAnswer answer, int part, bool isWatched)
+    {
+        var reply = isWatched
+            ? RoutedTransaction.AnswerOfFailed(RequestKind.Execute, session.UsesResp3)
+            : "-TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed\r\n"u8.ToArray();
+        if (answer.IsJoined)
+        {
+            answer.EndPart(part, reply);
+            return;
+        }
+
+        answer.Early.Write(reply);
+        answer.End();
     }
 }

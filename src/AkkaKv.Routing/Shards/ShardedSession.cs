@@ -16,10 +16,8 @@ namespace AkkaKv.Routing.Shards;
 /// </remarks>
 public sealed class ShardedSession
 {
-    private static readonly OwnedArguments Ping = new(["PING"u8.ToArray()]);
-
     private readonly IShardEffects _effects;
-    private readonly IRequestPlaces _places;
+    private readonly RequestKeys _keys;
     private readonly RouterLimits _limits;
     private readonly Func<SlotMap?> _map;
     private readonly ShardLanes _lanes;
@@ -27,14 +25,11 @@ public sealed class ShardedSession
     private readonly ShardedTransaction _transaction;
     private readonly ShardedReplies _replies;
     private readonly SpreadRequests _several;
+    private readonly ShardedSubscriptions _subscriptions;
     private readonly ReplyFilter _filter = new();
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
-    private readonly List<int> _keys = [];
     private readonly Queue<(OwnedArguments Request, long Since)> _held = new();
-
-    /// <summary>The subscription that waits at the front is known to the other shards.</summary>
-    private bool _isAnnounced;
 
     private long _heldBytes;
     private long _now;
@@ -52,13 +47,15 @@ public sealed class ShardedSession
     /// <param name="clientId">The client's number, which nobody else has or had.</param>
     public ShardedSession(IShardEffects effects, IRequestPlaces places, RouterLimits limits, Func<SlotMap?> map, long clientId)
     {
-        (_effects, _places, _limits, _map) = (effects, places, limits, map);
+        (_effects, _limits, _map) = (effects, limits, map);
+        _keys = new RequestKeys(places);
         _lanes = new ShardLanes(this, effects, limits, map, clientId);
         _transaction = new ShardedTransaction(this);
         _replies = new ShardedReplies(this);
         _direct = new DirectRequests(_replies, effects, limits);
         _several = new SpreadRequests(this, _replies);
-        Moved = new MovedRequests(this, map);
+        _subscriptions = new ShardedSubscriptions(this, _replies);
+        Moved = new MovedRequests(this, _several, _keys, map);
         Channels = new MovedChannels(this, map);
     }
 
@@ -223,6 +220,9 @@ public sealed class ShardedSession
     /// <summary>The shards that the client has talked to.</summary>
     internal IEnumerable<int> KnownShards => _lanes.ToArray().Select(lane => lane.Shard);
 
+    /// <summary>The client has asked for RESP3.</summary>
+    internal bool UsesResp3 => LaneOf(HomeShard).Session.UsesResp3;
+
     internal int ShardOf(int slot) => Math.Max(0, _map()!.IndexOfOwner(slot));
 
     /// <summary>Sends a request to a shard, whose reply is the client's.</summary>
@@ -299,17 +299,16 @@ public sealed class ShardedSession
             return true;
         }
 
-        _keys.Clear();
-        var spread = _places.Find(request, _keys);
-        var slot = SlotOf(request, out var isCrossing);
+        var spread = _keys.Find(request);
+        var (slot, isCrossing) = (_keys.Slot, _keys.IsCrossing);
         if (spread.Use != SharedUse.None && slot >= 0 && !isCrossing && !_transaction.IsBegun)
             Send(ShardOf(slot), request, Expect(), part: 0, spread.Use);
         else if (kind is RequestKind.Watch or RequestKind.Unwatch or RequestKind.Multi or RequestKind.Execute or RequestKind.Discard)
             _transaction.Control(kind, request, slot, isCrossing);
         else if (kind is RequestKind.ShardSubscribe or RequestKind.ShardUnsubscribe)
-            SubscribeToShard(request, slot, isCrossing);
+            _subscriptions.SendToOwner(request, _keys);
         else if (kind.IsSubscription())
-            return Subscribe(request);
+            return _subscriptions.TrySendToAll(request, map);
         else if (kind == RequestKind.Quit || kind == RequestKind.Reset || SessionMemory.IsRemembered(kind))
             TellAll(kind, request);
         else if (spread.To == SpreadTo.Nowhere)
@@ -319,7 +318,7 @@ public sealed class ShardedSession
         else if (_transaction.IsBegun)
             _transaction.Queue(request, slot, isCrossing);
         else
-            _several.Send(spread, request, _keys, map, slot, isCrossing);
+            _several.Send(spread, request, _keys, map);
         return true;
     }
 
@@ -328,9 +327,8 @@ public sealed class ShardedSession
     {
         if (_held.Count > 0 || _replies.Awaited is not null || _transaction.IsBegun || Moved.Precede(map))
             return false;
-        _keys.Clear();
-        var use = _places.Find(request, _keys).Use;
-        if (use == SharedUse.None || SlotOf(request, out var isCrossing) is not (>= 0 and var slot) || isCrossing)
+        var use = _keys.Find(request).Use;
+        if (use == SharedUse.None || _keys is not { Slot: >= 0 and var slot, IsCrossing: false })
             return false;
         var lane = LaneOf(Math.Max(0, map.IndexOfOwner(slot)));
         if (_filter.ShowsNext && _direct.TrySend(lane, request, use, isPipelined, _now))
@@ -343,21 +341,6 @@ public sealed class ShardedSession
         lane.Session.Request(request, isAnswered: false, _now, use);
         lane.IsDirty = true;
         return true;
-    }
-
-    /// <summary>The slot of all keys; -1: there are none. Keys of several slots are crossing.</summary>
-    private int SlotOf(in Arguments request, out bool isCrossing)
-    {
-        var slot = -1;
-        isCrossing = false;
-        foreach (var place in _keys)
-        {
-            var next = KeySlot.Of(request[place]);
-            isCrossing |= slot >= 0 && next != slot;
-            slot = next;
-        }
-
-        return slot;
     }
 
     /// <summary>Whether others could see that it overtook what the client has sent before, or its answer ends everything.</summary>
@@ -394,41 +377,6 @@ public sealed class ShardedSession
         Send(home.Shard, request);
     }
 
-    /// <summary>
-    /// A client behind the router listens at every shard, each of which tells it only what is published there. The others are asked first: what the last one confirms is true of all, and when it
-    /// has confirmed that the client listens no more, nothing comes behind that.
-    /// </summary>
-    private bool Subscribe(in Arguments request)
-    {
-        if (_isAnnounced)
-        {
-            _isAnnounced = false;
-            SendUnanswered(HomeShard, request);
-            return true;
-        }
-
-        for (var shard = 0; shard < _map()!.Shards.Count; shard++)
-        {
-            if (shard == HomeShard || !_map()!.IsInUse(shard))
-                continue;
-            SendUnanswered(shard, request);
-            var answer = _replies.Expect();
-            answer.Begin(isMuted: true);
-            Send(shard, Ping.View, answer, part: 0);
-        }
-
-        _isAnnounced = true;
-        return _replies.AreAllSent && Subscribe(request);
-    }
-
-    private void SubscribeToShard(in Arguments request, int slot, bool isCrossing)
-    {
-        if (isCrossing)
-            Answer(CrossSlot);
-        else
-            SendUnanswered(slot >= 0 ? ShardOf(slot) : HomeShard, request);
-    }
-
     /// <summary>A whole transaction, of which only EXEC is answered.</summary>
     internal void Send(int shard, SentRequest transaction)
     {
@@ -439,51 +387,6 @@ public sealed class ShardedSession
 
     /// <summary>A shard has not executed a request, because its slots are another one's by now.</summary>
     internal void OnMoved(int from, SentRequest? sent, PendingAnswer answer, int part) => Moved.Redirect(from, sent, answer, part, _now);
-
-    /// <summary>The shard that has the first key of some requests.</summary>
-    internal int ShardOfKeys(IReadOnlyList<OwnedArguments> requests)
-    {
-        foreach (var request in requests)
-        {
-            _keys.Clear();
-            _places.Find(request.View, _keys);
-            if (_keys.Count > 0)
-                return ShardOf(KeySlot.Of(request.View[_keys[0]]));
-        }
-
-        return HomeShard;
-    }
-
-    /// <summary>Sends what was refused to where its keys are now; they may have gone to several shards.</summary>
-    internal void SendAgain(SentRequest sent, PendingAnswer answer, int part)
-    {
-        var shard = ShardOfKeys(sent.Requests);
-        foreach (var before in sent.Requests.SkipLast(1))
-            SendUnanswered(shard, before.View);
-        var request = sent.WaitsUntil is { } end && end != BlockingTime.Endless ? BlockingTime.WithRest(sent.Requests[^1].View, end - _now).View : sent.Requests[^1].View;
-        _keys.Clear();
-        var spread = _places.Find(request, _keys);
-        if (sent.Requests.Count == 1 && spread.To == SpreadTo.Parts && _keys.Exists(place => ShardOf(KeySlot.Of(request[place])) != shard))
-            _several.SendParts(spread, request, _keys, (answer, part));
-        else
-            Send(shard, request, answer, part, SharedUse.None, sent);
-    }
-
-    /// <summary>What was refused cannot be sent again: the client is told that nothing was executed.</summary>
-    internal void AnswerMoved(PendingAnswer answer, int part, bool isWatched)
-    {
-        var reply = isWatched
-            ? RoutedTransaction.AnswerOfFailed(RequestKind.Execute, LaneOf(HomeShard).Session.UsesResp3)
-            : "-TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed\r\n"u8.ToArray();
-        if (answer.IsJoined)
-        {
-            answer.EndPart(part, reply);
-            return;
-        }
-
-        answer.Early.Write(reply);
-        answer.End();
-    }
 
     /// <summary>Sends a request to a shard, whose reply is an answer or a part of it.</summary>
     internal void Send(int shard, in Arguments request, PendingAnswer answer, int part, SharedUse use = SharedUse.None, SentRequest? sent = null)

@@ -13,16 +13,14 @@ internal sealed class SpreadRequests(ShardedSession session, ShardedReplies repl
     /// <summary>Sends a request to where it belongs.</summary>
     /// <param name="spread">Where that is.</param>
     /// <param name="request">The request.</param>
-    /// <param name="keys">The places of its keys.</param>
+    /// <param name="keys">Its keys.</param>
     /// <param name="map">The slot map.</param>
-    /// <param name="slot">The slot of the keys; -1: there are none.</param>
-    /// <param name="isCrossing">Whether they are of several slots.</param>
-    public void Send(Spread spread, in Arguments request, IReadOnlyList<int> keys, SlotMap map, int slot, bool isCrossing)
+    public void Send(Spread spread, in Arguments request, RequestKeys keys, SlotMap map)
     {
         switch (spread.To)
         {
-            case SpreadTo.Parts when isCrossing:
-                SendParts(spread, request, keys);
+            case SpreadTo.Parts when keys.IsCrossing:
+                SendParts(spread, request, keys.Places);
                 break;
             case SpreadTo.EveryShard:
                 session.TalkToAll(map);
@@ -35,10 +33,10 @@ internal sealed class SpreadRequests(ShardedSession session, ShardedReplies repl
                 Scan(request, cursor, map);
                 break;
             default:
-                if (isCrossing)
+                if (keys.IsCrossing)
                     session.Answer(ShardedSession.CrossSlot);
                 else
-                    session.Send(slot >= 0 ? session.ShardOf(slot) : session.HomeShard, request, spread.Use);
+                    session.Send(keys.Slot >= 0 ? session.ShardOf(keys.Slot) : session.HomeShard, request, spread.Use);
                 break;
         }
     }
