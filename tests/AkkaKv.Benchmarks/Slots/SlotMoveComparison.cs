@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
@@ -8,8 +7,6 @@ namespace AkkaKv.Benchmarks.Slots;
 internal static class SlotMoveComparison
 {
     public const int MovingSlots = 4096;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     public static int Execute(SlotsOptions options)
     {
@@ -39,7 +36,7 @@ internal static class SlotMoveComparison
     {
         using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
         var (from, to) = (topology.MasterPort(0), topology.MasterPort(1));
-        AwaitCluster(from);
+        ClusterState.AwaitOk(from);
         return Measure(options, from, () =>
         {
             using var source = new RespConnection(from);
@@ -52,28 +49,15 @@ internal static class SlotMoveComparison
 
     private static Figures MeasureRedis(SlotsOptions options)
     {
-        var servers = new List<ServerProcess>();
-        try
+        using var cluster = new RedisCluster(3, options.BasePort);
+        return Measure(options, cluster.Port(0), () =>
         {
-            for (var count = 0; count < 3; count++)
-                servers.Add(ServerProcess.StartRedis("--cluster-enabled", "yes", "--cluster-port", $"{options.BasePort + count + 1}"));
-            RedisCli(["--cluster", "create", .. servers.Select(server => $"127.0.0.1:{server.Port}"), "--cluster-yes"]);
-            AwaitCluster(servers[0].Port);
-            return Measure(options, servers[0].Port, () =>
-            {
-                using var source = new RespConnection(servers[0].Port);
-                using var target = new RespConnection(servers[1].Port);
-                RedisCli(
-                [
-                    "--cluster", "reshard", $"127.0.0.1:{servers[0].Port}", "--cluster-from", source.Call("CLUSTER MYID"), "--cluster-to", target.Call("CLUSTER MYID"),
-                    "--cluster-slots", $"{MovingSlots}", "--cluster-pipeline", "100", "--cluster-yes",
-                ]);
-            });
-        }
-        finally
-        {
-            servers.ForEach(server => server.Dispose());
-        }
+            using var source = new RespConnection(cluster.Port(0));
+            using var target = new RespConnection(cluster.Port(1));
+            RedisCluster.Manage(
+                "reshard", $"127.0.0.1:{cluster.Port(0)}", "--cluster-from", source.Call("CLUSTER MYID"), "--cluster-to", target.Call("CLUSTER MYID"),
+                "--cluster-slots", $"{MovingSlots}", "--cluster-pipeline", "100");
+        });
     }
 
     private static Figures Measure(SlotsOptions options, int port, Action move)
@@ -106,35 +90,6 @@ internal static class SlotMoveComparison
 
     private static bool IsOwner(RespConnection connection, int port) =>
         connection.Call("CLUSTER NODES").Split('\n').Any(line => line.Contains($":{port}@", StringComparison.Ordinal) && line.Contains(" 0-", StringComparison.Ordinal));
-
-    private static void AwaitCluster(int port)
-    {
-        var waiting = Stopwatch.StartNew();
-        while (true)
-        {
-            try
-            {
-                using var connection = new RespConnection(port);
-                if (connection.Call("CLUSTER INFO").Contains("cluster_state:ok", StringComparison.Ordinal) && connection.Call("SET", $"{{{ClusterWriter.Tags[0]}}}", "1") == "+OK")
-                    return;
-            }
-            catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException)
-            {
-                if (waiting.Elapsed > TimeSpan.FromSeconds(60))
-                    throw new TimeoutException($"The cluster of port {port} did not serve: {exception.Message}", exception);
-            }
-
-            Thread.Sleep(50);
-        }
-    }
-
-    private static void RedisCli(IEnumerable<string> arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo("redis-cli", arguments) { RedirectStandardOutput = true })!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(Patience) || process.ExitCode != 0)
-            throw new InvalidOperationException($"redis-cli {string.Join(' ', arguments.Take(2))} failed: {output.Result}");
-    }
 
     private static double Median(List<Figures> figures, Func<Figures, double> select) => figures.Select(select).Order().ElementAt(figures.Count / 2);
 
