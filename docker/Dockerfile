@@ -30,6 +30,8 @@ RUN mkdir /data && chown 1654:1654 /data
 VOLUME /data
 # The diagnostics port of .NET would need a writable /tmp. The last one has errors say what a compose file needs; Microsoft's images set it, too.
 ENV AKKAKV_DATA_DIR=/data DOTNET_EnableDiagnostics=0 DOTNET_RUNNING_IN_CONTAINER=true
+# The compiler's thread stays: .NET ends a process that wants it again and has reached its limit of processes or open files.
+ENV DOTNET_TC_BackgroundWorkerTimeoutMs=FFFFFFFF
 USER 1654:1654
 EXPOSE 6379 6380 26379 7100 8080
 STOPSIGNAL SIGTERM

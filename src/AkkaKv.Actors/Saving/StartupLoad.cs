@@ -9,6 +9,7 @@ using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Saving;
@@ -51,11 +52,7 @@ internal sealed class StartupLoad(
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         var start = Stopwatch.GetTimestamp();
         var load = _load;
-        new Thread(() => keyspace.Tell(new Loaded(this, LoadUnlessAbandoned(load), Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender))
-        {
-            IsBackground = true,
-            Name = "loader",
-        }.Start();
+        DedicatedThread.Start("loader", () => keyspace.Tell(new Loaded(this, LoadUnlessAbandoned(load), Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender));
     }
 
     /// <summary>DEBUG LOADAOF: everything that is in the append-only file takes the place of the data. Returns what is wrong, or null.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
@@ -133,7 +134,7 @@ public sealed unsafe class EpollLoop
         return LinuxCalls.ControlEpoll(_epoll, operation, descriptor, change) == 0;
     }
 
-    private static void Start(Round round) => new Thread(round.Run) { IsBackground = true, Name = "akkakv sockets" }.Start();
+    private static void Start(Round round) => DedicatedThread.Start("akkakv sockets", round.Run);
 
     /// <summary>The events that one thread has fetched, and how far it has got with them.</summary>
     private sealed class Round(EpollLoop loop)

@@ -22,7 +22,7 @@ public sealed class RdbFileWriter(RdbFile file, Action wantMore, Action<string?>
     private bool _isCancelled;
 
     /// <summary>Starts writing.</summary>
-    public void Start() => new Thread(Run) { IsBackground = true, Name = "rdb-writer" }.Start();
+    public void Start() => DedicatedThread.Start("rdb-writer", Run);
 
     /// <summary>Takes the next piece over. False: enough waits, and the next one shall come when more is wanted.</summary>
     public bool Add(OutputBuffer piece, bool isLast)

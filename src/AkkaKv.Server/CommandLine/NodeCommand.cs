@@ -43,6 +43,7 @@ internal static class NodeCommand
     /// <param name="endWithInput">Whether it stops when standard input ends.</param>
     public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput)
     {
+        SpareThreads.FillPool();
         while (true)
         {
             if (load() is not { } loaded)

@@ -88,6 +88,7 @@ internal sealed class ChildProcess : IDisposable
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
             info.Environment.Remove(variable);
         info.Environment.Remove(ServiceManager.Variable);
+        SpareThreads.KeepCompiler(info.Environment);
         // Else each of them compiles all that it does at rest a second time, which takes longer than its start.
         if (isOneOfMany)
             info.Environment.TryAdd("DOTNET_TieredCompilation", "0");

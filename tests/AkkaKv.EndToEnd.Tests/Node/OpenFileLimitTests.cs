@@ -44,10 +44,10 @@ public sealed class OpenFileLimitTests : IDisposable
     [RequiresProgram("prlimit")]
     public async Task A_node_without_a_free_descriptor_keeps_its_data_and_knows_its_memory()
     {
-        using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
+        using DataNode node = await StartAsLocalDoesAsync();
         using RespConnection client = await node.ConnectAsync();
         await client.CallAsync("SET", "key", "value");
-        Assert.Equal(0, (await TestProcess.RunAsync("prlimit", "--pid", $"{node.Process.Id}", "--nofile=1:")).ExitCode);
+        await LimitAsync(node, openFiles: 1);
 
         // What the system says of the process is asked for once a second.
         long start = await FieldAsync(client, "uptime_in_seconds");
@@ -56,6 +56,46 @@ public sealed class OpenFileLimitTests : IDisposable
         Assert.InRange(await FieldAsync(client, "used_memory_rss"), 10_000_000, 10_000_000_000);
         Assert.DoesNotContain("Exception", node.Process.Output);
     }
+
+    [RequiresProgram("prlimit")]
+    public async Task A_node_that_gets_no_thread_runs_new_code_and_long_scripts_and_saves_again_afterwards()
+    {
+        using DataNode node = await StartAsLocalDoesAsync();
+        using RespConnection client = await node.ConnectAsync();
+        using RespConnection other = await node.ConnectAsync();
+        await client.CallAsync("CONFIG", "SET", "busy-reply-threshold", "10", "stop-writes-on-bgsave-error", "no");
+        await client.CallAsync("EVAL", "return redis.call('SET', 'key', 'value')", "0");
+        await other.CallAsync("PING");
+
+        // Long enough for threads without work to end.
+        await Task.Delay(TimeSpan.FromSeconds(12));
+        await LimitAsync(node, openFiles: 1);
+        Assert.Equal(1, (await client.CallAsync("HSET", "hash", "field", "value")).Integer);
+
+        await client.SendAsync("EVAL", "while true do end", "0");
+        await Eventually.TrueAsync("the script's end", async () => (await other.CallAsync("SCRIPT", "KILL")).Text == "OK");
+        Assert.Contains("Script killed", (await client.ReceiveAsync()).Text);
+
+        Assert.Equal("Background saving started", (await client.CallAsync("BGSAVE")).Text);
+        await SaveEndsAsync(client, "err");
+        await LimitAsync(node, openFiles: 1024);
+        Assert.Equal("Background saving started", (await client.CallAsync("BGSAVE")).Text);
+        await SaveEndsAsync(client, "ok");
+        Assert.Equal("value", (await client.CallAsync("GET", "key")).Text);
+    }
+
+    private static Task<DataNode> StartAsLocalDoesAsync()
+    {
+        var environment = new Dictionary<string, string?>();
+        Server.SpareThreads.KeepCompiler(environment);
+        return DataNode.StartAsync(environment.ToDictionary(variable => variable.Key, variable => variable.Value!), "akkakv.persistence.save=");
+    }
+
+    private static async Task LimitAsync(DataNode node, int openFiles) =>
+        Assert.Equal(0, (await TestProcess.RunAsync("prlimit", "--pid", $"{node.Process.Id}", $"--nofile={openFiles}:")).ExitCode);
+
+    private static Task SaveEndsAsync(RespConnection client, string status) => Eventually.TrueAsync($"a save that ends with {status}", async () =>
+        (await client.CallAsync("INFO", "persistence")).Text.Contains($"rdb_last_bgsave_status:{status}", StringComparison.Ordinal));
 
     /// <summary>Also root is held by the limit then.</summary>
     private TestProcess Start(int openFiles, int port, params string[] more)

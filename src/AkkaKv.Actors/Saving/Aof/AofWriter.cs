@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.Saving.Aof;
@@ -123,7 +124,7 @@ internal sealed class AofWriter
     }
 
     /// <summary>Starts writing.</summary>
-    public void Start() => new Thread(Run) { IsBackground = true, Name = "aof-writer" }.Start();
+    public void Start() => DedicatedThread.Start("aof-writer", Run);
 
     /// <summary>Something was appended to the stream. Cheap where the thread is at work anyway.</summary>
     public void Wake()

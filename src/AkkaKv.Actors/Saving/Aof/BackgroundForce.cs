@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Saving.Aof;
 
@@ -15,7 +16,7 @@ internal sealed class BackgroundForce(Action ended)
     private const int Ended = 2;
 
     private readonly SemaphoreSlim _begun = new(0);
-    private Thread? _thread;
+    private bool _hasThread;
     private IAofFile? _file;
     private Result _result;
     private int _state;
@@ -30,12 +31,9 @@ internal sealed class BackgroundForce(Action ended)
     {
         (_file, _result) = (file, new Result(offset, file.Length, Stopwatch.GetTimestamp(), null));
         Volatile.Write(ref _state, Running);
-        if (_thread is null)
-        {
-            _thread = new Thread(Run) { IsBackground = true, Name = "aof-fsync" };
-            _thread.Start();
-        }
-
+        if (!_hasThread)
+            DedicatedThread.Start("aof-fsync", Run);
+        _hasThread = true;
         _begun.Release();
     }
 
