@@ -32,12 +32,13 @@ internal static class ShardsComparison
 
     public static int Execute(ShardsOptions options)
     {
-        if (!RedisBenchmark.CanCompare("redis-benchmark", "redis-server", "redis-cli"))
+        if (!RedisBenchmark.CanCompare("redis-benchmark"))
             return 0;
         using var one = options.Start(1, options.BasePort);
         using var several = options.Start(options.Shards, options.BasePort + LocalProcesses.ShardOffset);
-        using var redis = ServerProcess.StartRedis();
-        using var redisCluster = options.Shards >= RedisMastersMin ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
+        var hasRedis = options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");
+        using var redis = hasRedis ? ServerProcess.StartRedis() : null;
+        using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
         Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {PairedRates.Bounds(options.Rounds)}.");
         Console.WriteLine();
         Console.WriteLine($"| | one master | {options.Shards} shards | shards / one | Redis Cluster / redis-server |");
@@ -57,7 +58,7 @@ internal static class ShardsComparison
                 options.Rounds,
                 () => several.StillDuring(() => Rate(PortOf(one), toOne)),
                 () => one.StillDuring(() => Rate(PortOf(several), toSeveral)));
-            var theirs = way != Way.Masters || redisCluster is null
+            var theirs = way != Way.Masters || redis is null || redisCluster is null
                 ? null
                 : one.StillDuring(() => several.StillDuring(() => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
             Console.WriteLine($"| {name} -P {pipeline} {words}, thousand/s | {ours.First / 1000:F1} | {ours.Second / 1000:F1} | {ours.Ratio} | {theirs?.Ratio} |");
