@@ -2,7 +2,7 @@ namespace AkkaKv.Proof.Mutations;
 
 /// <summary>A mistake that somebody could make in a core.</summary>
 /// <param name="Name">What is wrong, as a sentence.</param>
-/// <param name="Finder">Who should find it: <c>simulator</c>, perhaps with the theme of the worlds, or <c>tests</c> with a filter for unit tests.</param>
+/// <param name="Finder">Who should find it: <c>simulator</c>, perhaps with the theme of the worlds, or <c>tests</c> or <c>end-to-end</c> with a test filter.</param>
 /// <param name="Changes">The changes of the sources.</param>
 internal sealed record Mutant(string Name, string Finder, IReadOnlyList<SourceChange> Changes)
 {
@@ -12,8 +12,11 @@ internal sealed record Mutant(string Name, string Finder, IReadOnlyList<SourceCh
     /// <summary>The theme of those worlds; empty: their own.</summary>
     public string Theme => Finder["simulator".Length..].Trim();
 
-    /// <summary>The unit tests that should find it.</summary>
-    public string TestFilter => Finder["tests ".Length..];
+    /// <summary>The project of the tests that should find it.</summary>
+    public string TestProject => Finder.StartsWith("end-to-end ", StringComparison.Ordinal) ? "tests/AkkaKv.EndToEnd.Tests" : "tests/AkkaKv.Tests";
+
+    /// <summary>The tests that should find it.</summary>
+    public string TestFilter => Finder.Split(' ', 2)[1];
 }
 
 /// <summary>A text in a source file that becomes another one.</summary>

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>Builds each mutant and runs worlds, or unit tests, until one of them finds it. One that nobody finds is a hole in the checks.</summary>
+/// <summary>Builds each mutant and runs worlds, or tests, until one of them finds it. One that nobody finds is a hole in the checks.</summary>
 /// <param name="seeds">Worlds for each before it counts as not found.</param>
 /// <param name="output">Gets the table, a row at a time.</param>
 internal sealed partial class MutantHunt(int seeds, TextWriter output)
@@ -21,7 +21,7 @@ internal sealed partial class MutantHunt(int seeds, TextWriter output)
         foreach (var mutant in mutants)
         {
             using var changed = sources.Change(mutant);
-            var (finder, after) = mutant.IsForSimulator ? await SimulateAsync(sources, mutant.Theme) : await TestAsync(sources, mutant.TestFilter);
+            var (finder, after) = mutant.IsForSimulator ? await SimulateAsync(sources, mutant.Theme) : await TestAsync(sources, mutant.TestProject, mutant.TestFilter);
             if (finder is null)
                 missed++;
             await output.WriteLineAsync($"| {mutant.Name} | {finder ?? "**nobody**"} | {after} |");
@@ -43,13 +43,12 @@ internal sealed partial class MutantHunt(int seeds, TextWriter output)
         return first is null ? (null, $"{seeds} worlds") : ($"simulation: {first.Groups["checker"].Value}", $"{first.Groups["seed"].Value} worlds");
     }
 
-    private static async Task<(string? Finder, string After)> TestAsync(SourceCopy sources, string filter)
+    private static async Task<(string? Finder, string After)> TestAsync(SourceCopy sources, string project, string filter)
     {
-        const string Project = "tests/AkkaKv.Tests";
-        await BuildAsync(sources, Project);
-        var (code, written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", Project, "-c", "Release", "--no-build", "--filter", filter);
+        await BuildAsync(sources, project);
+        var (code, written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", project, "-c", "Release", "--no-build", "--filter", filter);
         var failed = FailedTest().Match(written);
-        return code == 0 ? (null, "") : ($"unit test {failed.Groups["name"].Value.Replace('_', ' ')}", "");
+        return code == 0 ? (null, "") : ($"test {failed.Groups["name"].Value.Replace('_', ' ')}", "");
     }
 
     private static async Task BuildAsync(SourceCopy sources, string project)

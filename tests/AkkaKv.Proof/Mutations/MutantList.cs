@@ -1,10 +1,10 @@
 namespace AkkaKv.Proof.Mutations;
 
 /// <summary>
-/// The mutants of <c>mutants.txt</c>:
+/// The mutants of the text files in this folder, one file for each topic:
 /// <code>
 /// # what is wrong
-/// simulator                  or: simulator THEME, or: tests FILTER
+/// simulator                  or: simulator THEME, or: tests FILTER, or: end-to-end FILTER
 /// @ src/File.cs
 /// &lt; line as it is
 /// &gt; line as it becomes
@@ -14,7 +14,12 @@ namespace AkkaKv.Proof.Mutations;
 internal static class MutantList
 {
     /// <summary>All of them.</summary>
-    public static IReadOnlyList<Mutant> Read() => Parse(File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Mutations", "mutants.txt")));
+    public static IReadOnlyList<Mutant> Read() =>
+    [
+        .. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Mutations"), "*.txt")
+            .Order(StringComparer.Ordinal)
+            .SelectMany(file => Parse(File.ReadAllLines(file))),
+    ];
 
     /// <summary>Reads the lines of such a file.</summary>
     /// <exception cref="InvalidDataException">A line is none of the above.</exception>
@@ -48,7 +53,7 @@ internal static class MutantList
                 case ['>', ..]:
                     after.Add(content);
                     break;
-                case "simulator" or ['s', 'i', 'm', 'u', 'l', 'a', 't', 'o', 'r', ' ', ..] or ['t', 'e', 's', 't', 's', ' ', ..]:
+                case var _ when line.Split(' ', 2) is ["simulator", ..] or ["tests" or "end-to-end", _]:
                     finder = line;
                     break;
                 default:

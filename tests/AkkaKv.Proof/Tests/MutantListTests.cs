@@ -4,7 +4,7 @@ namespace AkkaKv.Proof.Tests;
 
 public sealed class MutantListTests
 {
-    /// <summary>Who changes such a line moves the mistake with it: tests/AkkaKv.Proof/Mutations/mutants.txt.</summary>
+    /// <summary>When a quoted source line changes, change it in the lists of tests/AkkaKv.Proof/Mutations, too.</summary>
     [Fact]
     public void Every_mistake_can_still_be_made()
     {
