@@ -13,6 +13,7 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
 using AkkaKv.Network;
+using AkkaKv.Persistence.Files;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.DataNode;
@@ -255,11 +256,9 @@ internal sealed class ServerControl(
     /// <inheritdoc/>
     public bool TryWriteAclFile(string path, string text)
     {
-        string fresh = $"{path}.tmp-{Environment.ProcessId}";
         try
         {
-            File.WriteAllText(fresh, text, Encoding.Latin1);
-            File.Move(fresh, path, overwrite: true);
+            DurableFiles.Rewrite(path, Encoding.Latin1.GetBytes(text));
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

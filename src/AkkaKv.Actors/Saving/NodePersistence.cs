@@ -23,6 +23,8 @@ internal sealed class NodePersistence
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly bool _checksum;
+    private readonly PersistenceSettings _settings;
+    private readonly string _nodeDirectory;
     private readonly long _startedAtSeconds = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
     private string _directory;
@@ -47,7 +49,8 @@ internal sealed class NodePersistence
 
     public NodePersistence(PersistenceSettings settings, string directory)
     {
-        Place(Path.GetFullPath(directory), settings.FileName);
+        (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
+        Place(_nodeDirectory, settings.FileName);
         SavePoints.TryParse(settings.Save, out _savePoints);
         (_compress, _checksum, _stopWritesOnError) = (settings.Compress, settings.Checksum, settings.StopWritesOnError);
         _lastSaveSeconds = _startedAtSeconds;
@@ -61,6 +64,9 @@ internal sealed class NodePersistence
 
     /// <summary>The node's file.</summary>
     public RdbFile File => _file;
+
+    /// <summary>All data files of the node.</summary>
+    public DataFiles Files => new(_nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
 
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
@@ -127,6 +133,29 @@ internal sealed class NodePersistence
         }
 
         return Begin() ? SaveResult.Done : SaveResult.Failed("ERR too many snapshots are being taken at this moment, try again later");
+    }
+
+    /// <summary>
+    /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files stay in
+    /// place. Returns what went wrong, or null; after an error the caller must not destroy the data.
+    /// </summary>
+    /// <param name="reason">Why, as a clause for the log: "the node is about to load the data of ...".</param>
+    /// <param name="keepsAppending">
+    /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then copied, not linked.
+    /// </param>
+    public string? KeepFilesAside(string reason, bool keepsAppending = false)
+    {
+        try
+        {
+            if (Files.Keep(reason, DateTimeOffset.UtcNow, keepsAppending) is { } kept)
+                _log.Warning("The data files of this node are kept in {0}, because {1}. Delete that directory when it is no longer needed.", kept, reason);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _log.Error("The data files of this node cannot be kept aside in {0}: {1}. Free some space there, or repair the disk.", _nodeDirectory, e.Message);
+            return e.Message;
+        }
     }
 
     /// <summary>The node ends. Returns why that would lose data, or null.</summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Actors.Composition;
+using AkkaKv.Persistence.Files;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -59,7 +60,7 @@ internal sealed class StateDirectory : IDisposable
     {
         try
         {
-            Directory.CreateDirectory(settings.DataDir);
+            DurableFiles.CreateDirectory(settings.DataDir);
             if (settings.OwnsDataDir)
                 return new StateDirectory(TakeUnlessShared(settings));
             if (settings.IsNamed)
@@ -129,7 +130,7 @@ internal sealed class StateDirectory : IDisposable
 
     private static FileStream Take(string path)
     {
-        Directory.CreateDirectory(path);
+        DurableFiles.CreateDirectory(path);
         return Lock(Path.Combine(path, LockName), LookTimeMax);
     }
 

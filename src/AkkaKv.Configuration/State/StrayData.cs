@@ -1,4 +1,5 @@
 using AkkaKv.Actors.Composition;
+using AkkaKv.Persistence.Files;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -64,8 +65,8 @@ internal static class StrayData
                 string target = Path.Combine(to, name);
                 if (File.Exists(source))
                 {
-                    File.Copy(source, target + Unfinished, overwrite: true);
-                    File.Move(target + Unfinished, target);
+                    DurableFiles.Copy(source, target + Unfinished);
+                    DurableFiles.Replace(target + Unfinished, target);
                     continue;
                 }
 
@@ -73,10 +74,12 @@ internal static class StrayData
                     Directory.Delete(target + Unfinished, recursive: true);
                 Directory.CreateDirectory(target + Unfinished);
                 foreach (string file in Directory.EnumerateFiles(source))
-                    File.Copy(file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                    DurableFiles.Copy(file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                DurableFiles.ForceDirectory(target + Unfinished);
                 if (Directory.Exists(target))
                     Directory.Delete(target);
                 Directory.Move(target + Unfinished, target);
+                DurableFiles.ForceDirectory(to);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,3 +1,4 @@
+using AkkaKv.Persistence.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Persistence.Aof;
@@ -53,7 +54,7 @@ public sealed class AofFile : IAofFile
     }
 
     /// <inheritdoc/>
-    public void Force() => RandomAccess.FlushToDisk(_handle);
+    public void Force() => DurableFiles.Force(_handle);
 
     /// <inheritdoc/>
     public void Truncate(long length)

@@ -26,7 +26,7 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
     public void Begin()
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(FilePath)!);
+        DurableFiles.CreateDirectory(Path.GetDirectoryName(FilePath)!);
         _temporary = new FileStream(TemporaryPath, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0);
         _unforced = 0;
     }
@@ -39,7 +39,7 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
         _unforced += bytes.Length;
         if (_unforced < ForceEvery)
             return;
-        _temporary.Flush(flushToDisk: true);
+        DurableFiles.Force(_temporary.SafeFileHandle);
         _unforced = 0;
     }
 
@@ -48,7 +48,7 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     /// <exception cref="UnauthorizedAccessException">The old file is still there.</exception>
     public void Commit()
     {
-        _temporary!.Flush(flushToDisk: true);
+        DurableFiles.Force(_temporary!.SafeFileHandle);
         _temporary.Dispose();
         _temporary = null;
         DurableFiles.Replace(TemporaryPath, FilePath);
@@ -79,13 +79,6 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     {
         _temporary?.Dispose();
         _temporary = null;
-        try
-        {
-            File.Delete(TemporaryPath);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next one overwrites it.
-        }
+        DurableFiles.TryDelete(TemporaryPath);
     }
 }

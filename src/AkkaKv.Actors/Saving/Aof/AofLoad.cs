@@ -177,7 +177,7 @@ internal sealed class AofLoad(
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, that begins at offset {end}; with aof-load-truncated = on it is cut off there");
         log.Warning("{0} ends inside a command, or inside a transaction: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
         RandomAccess.SetLength(handle, end);
-        RandomAccess.FlushToDisk(handle);
+        DurableFiles.Force(handle);
     }
 
     /// <summary>Loads the RDB at the beginning of a file; returns where it ends.</summary>

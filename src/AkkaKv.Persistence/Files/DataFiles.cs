@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Persistence.Files;
+
+/// <summary>
+/// The data files of a node as one set, which can be kept aside before it is overwritten. A kept set has the layout of a node's directory, so a server can be started on a copy of it.
+/// </summary>
+/// <param name="nodeDirectory">The node's directory.</param>
+/// <param name="rdbPath">The RDB file.</param>
+/// <param name="appendDirectoryName"><c>appenddirname</c>.</param>
+/// <param name="appendFileName"><c>appendfilename</c>.</param>
+public sealed class DataFiles(string nodeDirectory, string rdbPath, string appendDirectoryName, string appendFileName)
+{
+    /// <summary>The directory, in the node's, that holds one directory for each kept set. The product never deletes a set.</summary>
+    public const string KeptName = "kept";
+
+    private const string QuorumName = "quorum.json";
+    private const string ReasonName = "reason.txt";
+
+    private readonly AofFileNames _names = new(appendFileName);
+    private readonly string _appendDirectory = Path.Combine(nodeDirectory, appendDirectoryName);
+
+    private string ManifestPath => Path.Combine(_appendDirectory, _names.Manifest);
+
+    /// <summary>Keeps the files in a new directory, by hard links where the file system has them. Returns that directory, or null if the node has no data files.</summary>
+    /// <param name="reason">Why; it is stored with the files.</param>
+    /// <param name="now">The time, which names the directory.</param>
+    /// <param name="keepsAppending">Whether the last increment will grow by commands that the kept set must not get: it is copied then.</param>
+    /// <exception cref="IOException">It could not be done. The node's files are untouched.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    public string? Keep(string reason, DateTimeOffset now, bool keepsAppending)
+    {
+        var manifest = ReadManifest();
+        var appendFiles = AppendFiles();
+        string[] singleFiles = [.. new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single) }.Where(File.Exists)];
+        if (appendFiles.Length == 0 && singleFiles.Length == 0)
+            return null;
+
+        var root = Path.Combine(nodeDirectory, KeptName);
+        DurableFiles.CreateDirectory(root);
+
+        // Its files are only links to, or copies of, files that were not overwritten afterwards.
+        var unfinished = Path.Combine(root, "unfinished");
+        if (Directory.Exists(unfinished))
+            Directory.Delete(unfinished, recursive: true);
+        Directory.CreateDirectory(unfinished);
+        foreach (var file in singleFiles)
+            Link(file, unfinished);
+        if (appendFiles.Length > 0)
+            KeepAppendFiles(appendFiles, Path.Combine(unfinished, appendDirectoryName), keepsAppending ? LastIncrement(manifest) : null);
+        if (!ReadManifest().AsSpan().SequenceEqual(manifest))
+            throw new IOException("the append-only file was rewritten meanwhile");
+        if (File.Exists(Path.Combine(nodeDirectory, QuorumName)))
+            DurableFiles.Copy(Path.Combine(nodeDirectory, QuorumName), Path.Combine(unfinished, QuorumName));
+        DurableFiles.Write(Path.Combine(unfinished, ReasonName), Encoding.UTF8.GetBytes($"Kept because {reason}.\n"));
+
+        var kept = FreeName(root, now);
+        Directory.Move(unfinished, kept);
+        DurableFiles.ForceDirectory(root);
+        return kept;
+    }
+
+    private static string FreeName(string root, DateTimeOffset now)
+    {
+        var first = Path.Combine(root, now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
+        var name = first;
+        for (var number = 2; Path.Exists(name); number++)
+            name = string.Create(CultureInfo.InvariantCulture, $"{first}-{number}");
+        return name;
+    }
+
+    private static string? LastIncrement(byte[] manifest) => manifest.Length > 0 && AofManifest.Parse(manifest).Increments is [.., var last] ? last.Name : null;
+
+    private static void KeepAppendFiles(string[] files, string directory, string? growing)
+    {
+        Directory.CreateDirectory(directory);
+        foreach (var file in files)
+        {
+            if (Path.GetFileName(file) == growing)
+                DurableFiles.Copy(file, Path.Combine(directory, growing));
+            else
+                Link(file, directory);
+        }
+
+        DurableFiles.ForceDirectory(directory);
+    }
+
+    private static void Link(string file, string directory)
+    {
+        var target = Path.Combine(directory, Path.GetFileName(file));
+        var source = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
+        if (OperatingSystem.IsWindows() || HardLink(source, target) != 0)
+            File.Copy(source, target);
+        DurableFiles.Force(target);
+    }
+
+    private byte[] ReadManifest() => File.Exists(ManifestPath) ? File.ReadAllBytes(ManifestPath) : [];
+
+    private string[] AppendFiles() =>
+        Directory.Exists(_appendDirectory) ? [.. Directory.EnumerateFiles(_appendDirectory).Where(path => !_names.IsLeftover(Path.GetFileName(path)))] : [];
+
+    [DllImport("libc", EntryPoint = "link")]
+    private static extern int HardLink([MarshalAs(UnmanagedType.LPUTF8Str)] string source, [MarshalAs(UnmanagedType.LPUTF8Str)] string target);
+}
