@@ -47,7 +47,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
     /// <summary>The same for what an earlier turn has changed.</summary>
-    public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds(Environment.TickCount64);
+    public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
 
     /// <summary>The connection's session got output that none of its own requests caused: it is sent when the turn ends.</summary>
     public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);

@@ -6,7 +6,7 @@ namespace AkkaKv.Actors.Fencing;
 /// The master's lease as the keyspace sees it. The keyspace says here when the node becomes a master or ceases to be one, and reads whether it may write; the lease is
 /// renewed on another thread (<see cref="LeaseActor"/>), so that a long command does not cost it.
 /// </summary>
-/// <remarks>Times are <see cref="Environment.TickCount64"/>.</remarks>
+/// <remarks>Times are those of <see cref="LeaseClock"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
 internal sealed class Fence
 {
     private readonly Lock _gate = new();
@@ -98,15 +98,19 @@ internal sealed class Fence
     }
 
     /// <summary>Whether a master may execute writes at this moment. Not by a slot map that may be out of date.</summary>
-    public bool Holds(long now) => (now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded))
-        || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
+    public bool Holds()
+    {
+        var now = LeaseClock.NowMs;
+        return (now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded))
+            || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
+    }
 
     /// <summary>What becomes of writes at this moment.</summary>
-    public WriteRight Look(long now) =>
-        Holds(now) ? WriteRight.Granted : now < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
+    public WriteRight Look() =>
+        Holds() ? WriteRight.Granted : LeaseClock.NowMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
 
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
-    public long RemainingMs(long now) => Math.Max(0, Volatile.Read(ref _heldUntil) - Math.Max(now, 0));
+    public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - LeaseClock.NowMs);
 
     /// <summary>A time during which the node has one role.</summary>
     /// <param name="RunId">The node's process.</param>

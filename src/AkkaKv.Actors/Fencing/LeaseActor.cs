@@ -56,7 +56,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <summary>How to make one.</summary>
     public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence));
 
-    private static long Now => Environment.TickCount64;
+    private static long Now => LeaseClock.NowMs;
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -190,7 +190,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
             : _fence.Quorum;
         var isNews = quorum != _fence.Quorum;
         _fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
-        var right = _fence.Look(now);
+        var right = _fence.Look();
         if (right == WriteRight.Granted && _firstAwaitedSince is { } since)
         {
             _firstAwaitedSince = null;

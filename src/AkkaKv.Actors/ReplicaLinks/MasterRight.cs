@@ -23,8 +23,6 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     /// <summary>Whether writes are refused.</summary>
     public bool IsRefused => _right == WriteRight.Refused;
 
-    private static long Now => Environment.TickCount64;
-
     /// <summary>The node has become a master, or a replica: what was granted before is void.</summary>
     public void RoleChanged(bool isMaster)
     {
@@ -43,7 +41,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     {
         if (fence is null)
             return;
-        var right = isReplica ? WriteRight.Granted : quorum.Look(fence.Look(Now), isReady, dropReplicas);
+        var right = isReplica ? WriteRight.Granted : quorum.Look(fence.Look(), isReady, dropReplicas);
         if (quorum.IsOn)
             ShowQuorum(fence, right, isReplica);
         if (right == _right)
@@ -66,7 +64,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     {
         var access = engine.Shard;
         access.ReadsWait = right == WriteRight.Awaited;
-        access.Refusal = right != WriteRight.Refused ? null : lease.Holds(Now) ? ShardAccess.NoCertainty : ShardAccess.NoLease;
+        access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? ShardAccess.NoCertainty : ShardAccess.NoLease;
         access.WriteRefusal = !isReplica && quorum.LacksMajority ? ShardAccess.NoMajority : null;
     }
 }

@@ -27,7 +27,7 @@ internal static class ReplicationReport
                 .. replicas.Roster.Views(now)
                     .Select(replica => new ReplicaFacts(replica.Address, replica.Port, replica.State.InfoName(), replica.Offset, replica.LagSeconds)),
             ],
-            Lease = fence is null ? null : new LeaseFacts(fence.Look(now), fence.RemainingMs(now), fence.Grants),
+            Lease = fence is null ? null : new LeaseFacts(fence.Look(), fence.RemainingMs(), fence.Grants),
             FailoverState = failover.InfoName(),
             ReplicationId = place.Id.ToString(),
             ReplicationId2 = place.SecondId.ToString(),

@@ -98,7 +98,7 @@ internal sealed class ShardQuorum
     /// <summary>
     /// Whether the lease holds at this moment. If it ended while the process stood still and is renewed in the same epoch, nobody else has led meanwhile, and what was executed can be answered.
     /// </summary>
-    private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds(Now) && fence.Quorum?.Epoch == leadership.Epoch;
+    private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
 
     /// <summary>Other nodes are to count from now on; the master sees to that step by step. Returns why they cannot, or null.</summary>
     /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
@@ -203,7 +203,7 @@ internal sealed class ShardQuorum
 
     /// <summary>A replica has said something about itself, and is answered.</summary>
     public void Heard(ReplicaHandshake handshake) =>
-        handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds(Now) ? leadership.Epoch : 0;
+        handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
     /// <summary>A replica asks for the stream; returns an error's text, or null.</summary>
     public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
