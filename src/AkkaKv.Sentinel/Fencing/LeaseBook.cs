@@ -200,8 +200,11 @@ internal sealed class LeaseBook
     /// <summary>
     /// A broken link whose reconnection is refused proves that the process is gone, where nothing else can have refused it. A connection that was begun before this process
     /// had its first promise may have been refused in place of the one before it, of the same address.
+    /// A firewall that rejects connections gives the same answer while the master lives. A quorum promises that reads are never
+    /// stale, so there the promise is kept to its end.
     /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
+        && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence
         && Find(holder) is { Link: { IsRefusedAfterLoss: true } link }
         && link.RefusedAttemptAt > _holderSince;

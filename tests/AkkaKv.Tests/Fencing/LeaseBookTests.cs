@@ -74,6 +74,21 @@ public class LeaseBookTests
     }
 
     [Fact]
+    public void With_a_quorum_a_refused_connection_does_not_end_the_promise_because_a_firewall_may_have_refused_it()
+    {
+        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
+        probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1 }));
+        Assert.Equal(800, Assert.Single(Grants(probe)).LengthMs);
+
+        probe.Pass(1).Feed(new LinkLost(probe.LastLink, LinkFailure.Reset)).Pass(1);
+        probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(500);
+        probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0)));
+
+        Assert.Empty(Votes(probe.Pass(290)));
+        Assert.Equal("s2", Assert.Single(Votes(probe.Pass(20))).Leader);
+    }
+
+    [Fact]
     public void A_connection_that_was_refused_before_the_process_was_there_proves_nothing_about_it()
     {
         var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
