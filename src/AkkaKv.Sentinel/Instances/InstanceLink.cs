@@ -183,16 +183,19 @@ internal sealed class InstanceLink
         _lastError = reply.Kind == ReplyKind.Error ? reply.Text : "";
         if (!IsSignOfLife(reply))
             return;
-        // Who was gone in between did not answer late.
-        if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)
-            _monitor.Patience.Note(_monitor.Now - since);
+        NoteLateness();
         LastOkReplyAt = _monitor.Now;
         PingPendingSince = null;
         IsRefusedAfterLoss = false;
     }
 
     /// <summary>The instance has said by another way that it lives, and is at work.</summary>
-    public void IsAtWork() => _atWorkAt = _monitor.Now;
+    public void IsAtWork()
+    {
+        // A master that is busy most of the time answers few PINGs: these messages are all that shows how overloaded its machine is.
+        NoteLateness();
+        _atWorkAt = _monitor.Now;
+    }
 
     public void Close()
     {
@@ -227,6 +230,13 @@ internal sealed class InstanceLink
     private long HalfOpenAt => PingPendingSince is not null && SilentSince is { } since
         ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.Patience.LimitMs / 2) + 1
         : long.MaxValue;
+
+    /// <summary>A sign of life has ended a silence. An instance that was gone in between was not late.</summary>
+    private void NoteLateness()
+    {
+        if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)
+            _monitor.Patience.Note(_monitor.Now - since);
+    }
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;
 

@@ -4,6 +4,10 @@ public class WorldThemeTests
 {
     public static TheoryData<string> Themes => new(WorldTheme.All.Select(theme => theme.Name));
 
+    [Fact]
+    public void A_master_that_is_nearly_always_busy_on_an_overloaded_machine_is_not_replaced() =>
+        Assert.Null(Simulator.Run(770514, theme: WorldTheme.Find("busy-machines")).Violation?.Message);
+
     [Theory]
     [MemberData(nameof(Themes))]
     public void Worlds_of_every_theme_keep_all_promises(string name)

@@ -29,6 +29,18 @@ public class BusyNodeTests
     }
 
     [Fact]
+    public void A_busy_master_whose_signs_of_life_are_often_late_is_given_more_time()
+    {
+        var probe = new MonitorProbe().Connect();
+        for (var forMs = 600; forMs <= 6_000; forMs += 600)
+            probe.Pass(600).Feed(new NodeAtWork(MonitorProbe.Master, "", forMs));
+        probe.Pass(1_500);
+        Assert.DoesNotContain(SdownMaster, probe.Events);
+        probe.Pass(400);
+        Assert.Contains(SdownMaster, probe.Events);
+    }
+
+    [Fact]
     public void A_master_that_is_at_one_thing_for_half_a_minute_is_stuck()
     {
         var probe = new MonitorProbe().Connect();
