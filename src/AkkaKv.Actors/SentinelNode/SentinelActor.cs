@@ -137,6 +137,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         _listeners?.Dispose();
         _clients.Close();
+        // The next incarnation reads the file, and must not find a write under way.
+        _journal.EndWrite();
         _confFile?.Write();
     }
 
@@ -161,6 +163,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         Receive<PersistState>(OnPersist);
         Receive<WriteNow>(_ => OnWriteNow());
+        Receive<WriteEnded>(_ => OnWriteEnded());
         Receive<TellPeer>(tell => _peers.Tell(tell.PeerId, tell.Message, Self));
         Receive<TellPeers>(tell => _peers.TellAll(tell.Message, Self));
         Receive<PublishEvent>(OnEvent);
@@ -361,12 +364,21 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private void OnWriteNow()
     {
-        _isWriteScheduled = false;
-        if (!_journal.IsDirty || _journal.Write() is not { } problem)
+        _isWriteScheduled = _journal.IsDirty;
+        if (_journal.IsDirty)
+            _journal.BeginWrite().PipeTo(Self, success: () => WriteEnded.Instance, failure: _ => WriteEnded.Instance);
+    }
+
+    private void OnWriteEnded()
+    {
+        if (_journal.EndWrite() is not { } problem)
+        {
+            OnWriteNow();
             return;
+        }
+
         foreach (var monitor in _masters.Monitors)
             monitor.Tell(new StateNotPersisted(problem));
-        _isWriteScheduled = true;
         Timers.StartSingleTimer(nameof(WriteNow), WriteNow.Instance, WriteRetryInterval);
     }
 
@@ -513,6 +525,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private sealed class ScriptsDue
     {
         public static readonly ScriptsDue Instance = new();
+    }
+
+    private sealed class WriteEnded
+    {
+        public static readonly WriteEnded Instance = new();
     }
 
     private sealed class WriteNow

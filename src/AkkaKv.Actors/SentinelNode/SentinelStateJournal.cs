@@ -4,18 +4,20 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>
-/// The sentinel's memory in front of its file. Changes are collected and written together; nobody is told that his change is durable before the write
-/// that contains it has returned.
+/// The sentinel's memory in front of its file. Changes are collected and written together, on another thread: lease requests
+/// of all shards pass through the sentinel's mailbox, and must not wait for an fsync. A change is reported as durable only
+/// after the write that contains it has returned. Used on the sentinel's turn.
 /// </summary>
 internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState state, ILoggingAdapter log)
 {
     private readonly List<Action> _whenDurable = [];
+    private RunningWrite? _running;
     private bool _isFailing;
 
     /// <summary>What the file holds, or will hold after the next write.</summary>
     public SentinelState State { get; private set; } = state;
 
-    /// <summary>Whether something waits to be written.</summary>
+    /// <summary>Whether there are changes that no write has picked up.</summary>
     public bool IsDirty { get; private set; }
 
     /// <summary>Gets what was written.</summary>
@@ -30,29 +32,70 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
             _whenDurable.Add(whenDurable);
     }
 
-    /// <summary>Writes. Null when it succeeded, or what went wrong; then everything still waits, and no vote leaves this process.</summary>
-    public string? Write()
+    /// <summary>Starts to write the state, unless a write is running. Call <see cref="EndWrite"/> when the task has completed.</summary>
+    public Task BeginWrite()
     {
-        try
+        if (_running is null)
         {
-            file.Write(State);
+            var written = State;
+            _running = new RunningWrite(written, _whenDurable.Count, Task.Run(() => TryWrite(written)));
+            IsDirty = false;
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+
+        return _running.Problem;
+    }
+
+    /// <summary>
+    /// Waits for the running write, if there is one, and reports its changes as durable. Returns null, or what went wrong; then
+    /// the changes still wait, and no vote leaves this process.
+    /// </summary>
+    public string? EndWrite()
+    {
+        if (_running is not { } write)
+            return null;
+        _running = null;
+        if (write.Problem.GetAwaiter().GetResult() is { } problem)
         {
             if (!_isFailing)
-                log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem.Message);
-            _isFailing = true;
-            return problem.Message;
+                log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem);
+            _isFailing = IsDirty = true;
+            return problem;
         }
+
         if (_isFailing)
             log.Warning("{0} can be written again", file.FilePath);
         _isFailing = false;
-        IsDirty = false;
-        var durable = _whenDurable.ToArray();
-        _whenDurable.Clear();
+        var durable = _whenDurable[..write.CallbackCount];
+        _whenDurable.RemoveRange(0, write.CallbackCount);
         foreach (var tell in durable)
             tell();
-        Written(State);
+        Written(write.State);
         return null;
     }
+
+    /// <summary>Writes the state and waits for the disk, for an operator's command whose reply says whether that worked.</summary>
+    public string? Write()
+    {
+        EndWrite();
+        BeginWrite();
+        return EndWrite();
+    }
+
+    private string? TryWrite(SentinelState written)
+    {
+        try
+        {
+            file.Write(written);
+            return null;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return problem.Message;
+        }
+    }
+
+    /// <param name="State">What is being written.</param>
+    /// <param name="CallbackCount">How many of the waiting callbacks belong to changes in it.</param>
+    /// <param name="Problem">Completes with null, or with what went wrong.</param>
+    private sealed record RunningWrite(SentinelState State, int CallbackCount, Task<string?> Problem);
 }

@@ -1,0 +1,28 @@
+using System.Diagnostics;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Sentinel;
+
+/// <summary>A sentinel whose disk does not answer.</summary>
+public sealed class StalledDiskTests
+{
+    [RequiresProgram("mkfifo")]
+    public async Task A_stalled_disk_at_a_sentinel_does_not_cost_the_master_its_lease()
+    {
+        using var cluster = await LocalCluster.StartAsync(replicas: 1, sentinels: 1, "--set", "akkakv.sentinel.master-defaults.down-after=2s");
+        var sentinel = cluster.SentinelPorts[0];
+        using var client = await RespConnection.OpenAsync(cluster.DataPorts[0]);
+        Assert.Equal("OK", (await client.CallAsync("SET", "key", "before")).Text);
+
+        // The next write of the state opens this file, and opening a pipe blocks while nobody reads from it.
+        var temporary = Path.Combine(cluster.Directory, $"sentinel-{sentinel}", "sentinel.json.new");
+        await Eventually.TrueAsync("the pipe", async () => (await TestProcess.RunAsync("mkfifo", temporary)).ExitCode == 0);
+        using var administrator = await RespConnection.OpenAsync(sentinel);
+        var change = administrator.CallAsync("SENTINEL", "SET", "mymaster", "parallel-syncs", "2");
+
+        // A lease lasts 1.6 s here, and writes wait one more second before they are refused.
+        for (var stalled = Stopwatch.StartNew(); stalled.Elapsed < TimeSpan.FromSeconds(4);)
+            Assert.Equal("OK", (await client.CallAsync("SET", "key", "during")).Text);
+        Assert.False(change.IsCompleted, "The change was answered before it was written.");
+    }
+}
