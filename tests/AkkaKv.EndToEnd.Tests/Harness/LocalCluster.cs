@@ -7,12 +7,12 @@ public sealed class LocalCluster : IDisposable
 {
     private readonly TestDirectory _directory = new();
 
-    private LocalCluster(int replicas, int sentinels, string[] arguments, int shards = 1)
+    private LocalCluster(int replicas, int sentinels, string[] arguments, int shards = 1, string? program = null)
     {
         BasePort = FreePorts.Block(60 + ((shards - 1) * ShardOffset));
         DataPorts = [.. Enumerable.Range(BasePort + 1, replicas + 1)];
         SentinelPorts = [.. Enumerable.Range(BasePort + 11, sentinels)];
-        Process = TestProcess.AkkaKv([
+        Process = TestProcess.Start(program ?? TestProcess.Program, [
             "local", "--base-port", $"{BasePort}", "--replicas", $"{replicas}", "--sentinels", $"{sentinels}",
             "--data-dir", _directory.FullName, .. arguments,
         ]);
@@ -45,7 +45,11 @@ public sealed class LocalCluster : IDisposable
 
     /// <summary>Starts one of several shards.</summary>
     public static Task<LocalCluster> StartShardsAsync(int shards, int replicas, params string[] arguments) =>
-        StartAsync(new LocalCluster(replicas, sentinels: 3, ["--shards", $"{shards}", .. arguments], shards));
+        StartShardsAsync(TestProcess.Program, shards, replicas, arguments);
+
+    /// <summary>Starts one of several shards with another build of <c>akkakv</c>.</summary>
+    public static Task<LocalCluster> StartShardsAsync(string program, int shards, int replicas, params string[] arguments) =>
+        StartAsync(new LocalCluster(replicas, sentinels: 3, ["--shards", $"{shards}", .. arguments], shards, program));
 
     private static async Task<LocalCluster> StartAsync(LocalCluster cluster)
     {

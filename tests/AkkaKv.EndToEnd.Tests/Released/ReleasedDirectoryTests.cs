@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Persistence;
@@ -20,10 +19,12 @@ public sealed class ReleasedDirectoryTests : IDisposable
     [InlineData("3b82a03", "rdb", "10.1.0.7-6379", "akkakv.gateway.announce-host=10.1.0.9")]
     [InlineData("3b82a03", "aof", "10.1.0.7-6379", "akkakv.gateway.announce-host=10.1.0.9")]
     [InlineData("3b82a03", "rdb", "10.1.0.7-6379", "akkakv.gateway.announce-host=127.0.0.1")]
+    [InlineData("ab3639c", "rdb", "node", "akkakv.name=node")]
+    [InlineData("ab3639c", "aof", "node", "akkakv.name=node")]
     public async Task A_data_directory_of_a_released_version_opens_whole(string version, string kind, string folder, string identity)
     {
-        Copy(Path.Combine(Here(), version, kind, "node"), Path.Combine(_directory.FullName, folder));
-        using var expected = JsonDocument.Parse(await File.ReadAllBytesAsync(Path.Combine(Here(), version, "expected.json")));
+        ReleasedFiles.Copy(ReleasedFiles.PathOf(version, kind, "node"), Path.Combine(_directory.FullName, folder));
+        using var expected = JsonDocument.Parse(await File.ReadAllBytesAsync(ReleasedFiles.PathOf(version, "expected.json")));
         var facts = expected.RootElement.GetProperty(kind);
         string[] settings = [.. facts.GetProperty("settings").EnumerateArray().Select(setting => setting.GetString()!)];
         using var node = await DataNode.StartAsync([$"akkakv.data-dir={_directory.FullName}", identity, .. settings]);
@@ -32,16 +33,4 @@ public sealed class ReleasedDirectoryTests : IDisposable
         Assert.Equal(facts.GetProperty("maxmemory").GetString(), (await node.CallAsync("CONFIG", "GET", "maxmemory")).Items[1].Text);
         Assert.Equal(facts.GetProperty("double").GetInt64(), (await node.CallAsync("FCALL", "double", "0", "21")).Integer);
     }
-
-    private static void Copy(string from, string to)
-    {
-        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
-        {
-            var target = Path.Combine(to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
-        }
-    }
-
-    private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
 }

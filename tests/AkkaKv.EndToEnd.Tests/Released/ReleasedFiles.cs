@@ -1,0 +1,23 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.EndToEnd.Tests.Released;
+
+/// <summary>The files that released versions have written; they lie beside this source file, in a folder for each commit.</summary>
+internal static class ReleasedFiles
+{
+    /// <summary>The full path of one of the files or folders.</summary>
+    public static string PathOf(params string[] parts) => Path.Combine([Here(), .. parts]);
+
+    /// <summary>Copies a folder with everything in it.</summary>
+    public static void Copy(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var target = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+    }
+
+    private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
+}

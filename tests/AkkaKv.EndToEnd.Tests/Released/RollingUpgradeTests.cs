@@ -1,0 +1,143 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Released;
+
+/// <summary>A cluster of the last release, two shards with a quorum, is replaced process by process while clients count through the router.</summary>
+public sealed class RollingUpgradeTests : IAsyncLifetime
+{
+    private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
+
+    private readonly List<TestProcess> _upgraded = [];
+    private readonly CountingClients _clients = new();
+    private LocalCluster _cluster = null!;
+    private int _routerPort;
+
+    public async Task InitializeAsync()
+    {
+        // Stopped masters hand over; a busy machine must not cause other failovers.
+        _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram!, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
+        _routerPort = _cluster.RouterPort;
+        await _clients.UseAsync(_routerPort);
+        await _clients.AssertProgressAsync("the start");
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _clients.DisposeAsync();
+        _upgraded.ForEach(process => process.Dispose());
+        _cluster.Dispose();
+    }
+
+    [ReleasedProgramFact]
+    public async Task Sentinels_then_data_nodes_then_the_router_are_upgraded_without_an_error_or_a_lost_write()
+    {
+        await UpgradeSentinelsAsync();
+        await UpgradeShardAsync(0);
+        await MoveSlotsBothWaysAsync();
+        await UpgradeShardAsync(1);
+        await UpgradeRouterAsync();
+        await AssertUpgradedClusterSurvivesAsync();
+    }
+
+    [ReleasedProgramFact]
+    public async Task The_opposite_order_works_too()
+    {
+        await UpgradeRouterAsync();
+        await UpgradeShardAsync(1);
+        await MoveSlotsBothWaysAsync();
+        await UpgradeShardAsync(0);
+        await UpgradeSentinelsAsync();
+        await AssertUpgradedClusterSurvivesAsync();
+    }
+
+    private async Task UpgradeSentinelsAsync()
+    {
+        foreach (var port in _cluster.SentinelPorts)
+            await UpgradeAsync(port, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
+    }
+
+    /// <summary>One replica, the master, the other replica: so each release leads the other for a while.</summary>
+    private async Task UpgradeShardAsync(int shard)
+    {
+        var master = await MasterOfAsync(shard);
+        int[] replicas = [.. PortsOf(shard).Where(port => port != master)];
+        foreach (var port in (int[])[replicas[0], master, replicas[1]])
+        {
+            await UpgradeAsync(port);
+            await Eventually.TrueAsync($"three nodes in the quorum with {port}", async () =>
+                await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3");
+        }
+    }
+
+    /// <summary>A router's clients lose their connections with it, so the new one starts beside the old one.</summary>
+    private async Task UpgradeRouterAsync()
+    {
+        var port = FreePorts.Block(3);
+        _upgraded.Add(TestProcess.AkkaKv(
+            "node", _cluster.ConfigurationFile(_routerPort), "--set", $"akkakv.name=router-{port}", "--set", $"akkakv.router.port={port}",
+            "--set", $"akkakv.cluster.port={port + 1}", "--set", $"akkakv.http.port={port + 2}"));
+        await WaitUntilReadyAsync(port + 2);
+        await _clients.UseAsync(port);
+        await StopAsync(_routerPort);
+        _routerPort = port;
+        await _clients.AssertProgressAsync("the upgrade of the router");
+    }
+
+    private async Task UpgradeAsync(int port, params string[] arguments)
+    {
+        await StopAsync(port);
+        _upgraded.Add(TestProcess.AkkaKv(["node", _cluster.ConfigurationFile(port), .. arguments]));
+        await WaitUntilReadyAsync(port + Server.Local.LocalOptions.HttpOffset);
+        await _clients.AssertProgressAsync($"the upgrade of {port}");
+    }
+
+    /// <summary>Between a shard of the release and an upgraded one.</summary>
+    private async Task MoveSlotsBothWaysAsync()
+    {
+        foreach (var (shard, slots) in ((int, string)[])[(1, "0-2999"), (0, "9000-11999")])
+        {
+            var (code, output) = await TestProcess.RunAsync(TestProcess.Program, "cluster", "move", $"127.0.0.1:{await MasterOfAsync(shard)}", slots);
+            Assert.True(code == 0, output);
+            await _clients.AssertProgressAsync($"the move of slots {slots}");
+        }
+    }
+
+    /// <summary>What the old processes wrote and what the new ones added must be enough for a failover in each shard.</summary>
+    private async Task AssertUpgradedClusterSurvivesAsync()
+    {
+        await _clients.StopAsync();
+        await LocalCluster.KillAsync(await MasterOfAsync(0));
+        await LocalCluster.KillAsync(await MasterOfAsync(1));
+        await _clients.AssertNothingLostAsync(_routerPort);
+    }
+
+    private IEnumerable<int> PortsOf(int shard) => _cluster.DataPorts.Select(port => port + (shard * LocalCluster.ShardOffset));
+
+    private async Task<int> MasterOfAsync(int shard) => int.Parse(
+        (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", $"shard{shard + 1}"))[1].Text, null);
+
+    private static async Task StopAsync(int port)
+    {
+        var id = await LocalCluster.ProcessIdAsync(port);
+        TestProcess.Signal(id, "TERM");
+        await Eventually.TrueAsync($"the end of {port}", () => Task.FromResult(!Directory.Exists($"/proc/{id}")));
+    }
+
+    private static async Task WaitUntilReadyAsync(int httpPort)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await Eventually.TrueAsync($"readiness at {httpPort}", async () =>
+        {
+            using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{httpPort}/health/ready"));
+            return response.IsSuccessStatusCode ? true : throw new IOException(await response.Content.ReadAsStringAsync());
+        });
+    }
+
+    [AttributeUsage(AttributeTargets.Method)]
+    private sealed class ReleasedProgramFactAttribute : FactAttribute
+    {
+        public ReleasedProgramFactAttribute() => Skip = ReleasedProgram is null || !OperatingSystem.IsLinux()
+            ? "needs Linux and the last release: run tests/build-released, and set RELEASED_PROGRAM"
+            : null;
+    }
+}
