@@ -58,6 +58,9 @@ public sealed class CommandContext
     /// <summary>Whether the command comes from this server's master, whose word on expiry and read-only counts.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
+    /// <summary>Whether the command repeats what another server has executed: this server's master, or the source of a slot move. Only that server decides what has expired.</summary>
+    internal bool IsReplicated => IsFromMaster || Session.Import is not null;
+
     /// <summary>Whether the command runs inside EXEC.</summary>
     public bool IsInTransaction { get; internal set; }
 
@@ -262,6 +265,9 @@ public sealed class CommandContext
             : AccessClock.At(NowMs);
     }
 
+    /// <summary>Whether the running command removes a key, or fields of it, that it finds expired. A write must, even while the slot is handed over.</summary>
+    internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) ? Engine.Owns(key) : Engine.Expiry.Decides(key));
+
     private bool IsOrMissing(Entry entry, DataType type)
     {
         if (!entry.Exists || entry.Type == type)
@@ -284,12 +290,12 @@ public sealed class CommandContext
         }
 
         // Only the master decides that a key has expired. A replica hides it from its clients until the master's DEL arrives.
-        if (IsFromMaster)
+        if (IsReplicated)
         {
             return entry;
         }
 
-        if (Engine.ExpiresKeys(NowMs) || (Engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
+        if (MayExpire(key) || (Engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
         {
             // Also on a writable replica nothing may be written over what is not there any more.
             Engine.Expiry.Remove(database, key);
@@ -301,7 +307,7 @@ public sealed class CommandContext
     /// <summary>A hash after some of its fields that have expired were removed, on a master; the rest is hidden by <see cref="Handlers.Hashes.HashLookup.ReadHash"/>.</summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
-        if (!MayDropFields || IsFromMaster || NowMs <= database.NextFieldExpiryMs || !Engine.ExpiresKeys(NowMs))
+        if (!MayDropFields || IsReplicated || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))
         {
             return entry;
         }

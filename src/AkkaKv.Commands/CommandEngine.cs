@@ -72,6 +72,7 @@ public sealed class CommandEngine : IDisposable
         ShardSettings = new ShardSettings(this);
         ForeignKeys = new ForeignKeys(this);
         Slots = new SlotOwnership(this);
+        PubSub.IsSilent = ForeignKeys.Hides;
         _lookAhead = new LookAhead(this);
         _random = randomSeed;
     }
@@ -219,7 +220,7 @@ public sealed class CommandEngine : IDisposable
 
         if (session.Import is { } import)
         {
-            Slots.BringerGone(import);
+            Slots.Imports.SourceDisconnected(import);
         }
 
         Sessions.Remove(session);
@@ -442,6 +443,7 @@ public sealed class CommandEngine : IDisposable
             Expiry.OfReplica.Clear();
         }
 
+        Slots.RoleChanged();
         FormerClients.Look(nowMs);
         Slots.Redirections.Look(nowMs);
         _waiting.ResumeReady(nowMs);
@@ -459,6 +461,8 @@ public sealed class CommandEngine : IDisposable
         }
 
         Expiry.OfReplica.Clear();
+        ForeignKeys.Proofs.Forget();
+        ForeignKeys.LookAgain();
         Tracking.InvalidateAll();
     }
 
@@ -471,6 +475,10 @@ public sealed class CommandEngine : IDisposable
         if (by is not null && Replication.IsReplica)
         {
             Expiry.OfReplica.KeyChanged(by, database, key);
+            if (Cluster is not null)
+            {
+                ForeignKeys.ChangedByMaster(database, key);
+            }
         }
 
         // What a script changes, its caller has changed.
@@ -494,7 +502,7 @@ public sealed class CommandEngine : IDisposable
     {
         WatchedKeys.TouchAll(database, replacement, nowMs);
         MigratingKeys.TouchAll(database);
-        Slots.KeysRemoved();
+        Slots.Imports.KeysRemoved();
     }
 
     /// <summary>What the host tried to move to another server is there, or not: ends the command that waits for it.</summary>
@@ -648,6 +656,9 @@ public sealed class CommandEngine : IDisposable
     /// yet whether the node is a master: what it removed then would stand in a history that is another node's.
     /// </summary>
     internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
+
+    /// <summary>Whether a key belongs to this node's shard. Only such keys expire or are evicted here; in a slot that is being imported, the source decides.</summary>
+    internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 
     /// <summary>Runs the queued commands; what they propagate belongs together.</summary>
     internal void RunTransaction(Transaction transaction) => _dispatcher.RunTransaction(transaction);

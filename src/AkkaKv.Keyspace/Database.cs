@@ -414,6 +414,24 @@ public sealed class Database
     }
 
     /// <summary>
+    /// Puts a key that has an expiry behind all others in the order of expiries, so that <see cref="ExpireSome"/> passes it over until its expiry is changed or <see cref="ResumeExpiry"/>
+    /// reaches it. The key keeps its expiry, and entries stay valid.
+    /// </summary>
+    public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
+
+    /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
+    public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
+
+    /// <summary>Puts some deferred keys back in their order, looking at no more than <paramref name="places"/> keys. Returns false if none was left.</summary>
+    public bool ResumeExpiry(int places)
+    {
+        if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
+            return Contents.Expiry.ResumeSome(places);
+        NoteExpiringFields(Find(key).Block);
+        return true;
+    }
+
+    /// <summary>
     /// Carries a resize of the hash table on when nothing else happens, at most <paramref name="steps"/> steps of a few buckets. Returns whether
     /// there is more to do.
     /// </summary>

@@ -147,7 +147,9 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         foreach (var (name, value) in _settings.Parameters)
             ApplySetting(name, value);
         _server.Rewrite = new ConfigurationRewrite(_settings, _engine).Rewrite;
-        _startup.Begin(Self, _log, dropExpired: !_replication.IsReplica, OnStartupLoaded);
+
+        // In a cluster it is not known yet which keys belong to an import.
+        _startup.Begin(Self, _log, dropExpired: !_replication.IsReplica && _engine.Cluster is null, OnStartupLoaded);
         ShowLoading();
         StartCron();
     }

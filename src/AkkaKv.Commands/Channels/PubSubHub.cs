@@ -27,6 +27,9 @@ public sealed class PubSubHub
     /// <summary>How many different patterns are listened to.</summary>
     public int PatternCount => _patterns.Count;
 
+    /// <summary>Whether a key causes no keyspace events here, because the shard that owns it publishes them.</summary>
+    internal Func<ReadOnlySpan<byte>, bool> IsSilent { get; set; } = _ => false;
+
     /// <summary>How many sessions listen to <paramref name="channel"/>, patterns not counted.</summary>
     public int CountListeners(ReadOnlySpan<byte> channel) => Count(_channels, channel);
 
@@ -97,7 +100,7 @@ public sealed class PubSubHub
 
     internal void PublishKeyspaceEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, int database)
     {
-        if (_channels.Count == 0 && _patterns.Count == 0)
+        if ((_channels.Count == 0 && _patterns.Count == 0) || IsSilent(key))
         {
             return;
         }

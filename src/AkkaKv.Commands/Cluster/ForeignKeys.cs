@@ -5,8 +5,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>
-/// Keys of slots that this shard does not have: those that are on their way here, and those that have gone to another shard and are not removed yet. No client sees them. A master removes what is out of
-/// date little by little, and nothing else: what was here before the node belonged to a cluster stays.
+/// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No client sees them, and they neither
+/// expire nor are evicted. A master removes those that <see cref="RemovalProofs"/> allows, a few at a time, and warns of stray keys.
 /// </summary>
 internal sealed class ForeignKeys(CommandEngine engine)
 {
@@ -14,45 +14,56 @@ internal sealed class ForeignKeys(CommandEngine engine)
     private const int ScansPerRound = 128;
 
     private readonly List<byte[]> _found = [];
-
-    /// <summary>Slots whose keys came here by a move that has ended without effect.</summary>
-    private readonly HashSet<int> _abandoned = [];
-
     private ulong _cursor;
     private int _database;
+    private bool _hasAny;
     private bool _isRemoving;
     private bool _isNews = true;
+    private long _strayKeysReported;
 
-    /// <summary>Whether there may be any; mostly not, and then nobody has to look.</summary>
-    public bool Any { get; private set; } = true;
+    /// <summary>Which of them may be deleted.</summary>
+    public RemovalProofs Proofs { get; } = new();
 
     /// <summary>Whether keys that are out of date still take memory.</summary>
-    public bool IsRemoving => Any && _isRemoving;
+    public bool IsRemoving => _isRemoving;
 
-    /// <summary>The slot map has changed, or keys begin to come.</summary>
-    public void LookAgain() => (_isNews, Any) = (true, true);
+    /// <summary>The slots that have stray keys: no import needs them, and nothing proves that their owner has them.</summary>
+    public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
+        ? Enumerable.Range(0, KeySlot.Count).Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
+        : [];
 
-    /// <summary>What is here of these slots is not wanted.</summary>
-    public void Abandon(SlotMove move)
+    /// <summary>False on most masters, which then need not count. A replica can receive such keys at any time.</summary>
+    private bool MayHaveAny => _hasAny || _isNews || engine.Replication.IsReplica;
+
+    /// <summary>The slot map, the role, the proofs or the data set have changed.</summary>
+    public void LookAgain() => _isNews = true;
+
+    /// <summary>The keys of these slots are to be removed.</summary>
+    public void Discard(IEnumerable<int> slots)
     {
-        foreach ((int first, int last) in move.Slots)
-        {
-            for (int slot = first; slot <= last; slot++)
-            {
-                _abandoned.Add(slot);
-            }
-        }
-
+        Proofs.Allow(slots);
         LookAgain();
     }
 
+    /// <summary>
+    /// On a replica, the master has changed a key. If the key exists, its slot may be returning by a move that this node has not heard of yet.
+    /// </summary>
+    public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
+    {
+        int slot = KeySlot.Of(key);
+        if (Proofs.AllowsRemoval(slot) && database.Find(key).Exists)
+        {
+            Proofs.Revoke(slot);
+        }
+    }
+
     /// <summary>Whether clients may not see a key.</summary>
-    public bool Hides(ReadOnlySpan<byte> key) => Any && engine.Cluster is { IsKnown: true } cluster && !cluster.Owns(KeySlot.Of(key));
+    public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(KeySlot.Of(key));
 
     /// <summary>How many keys of a database clients do not see.</summary>
     public long CountIn(Database database)
     {
-        if (!Any || database.Count == 0 || engine.Cluster is not { IsKnown: true } cluster)
+        if (!MayHaveAny || database.Count == 0 || engine.Cluster is not { View.Map: not null } cluster)
         {
             return 0;
         }
@@ -65,6 +76,12 @@ internal sealed class ForeignKeys(CommandEngine engine)
 
         return count;
     }
+
+    /// <summary>How many keys of all databases clients do not see.</summary>
+    public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
+
+    /// <summary>How many of them are stray keys.</summary>
+    public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
 
     /// <summary>How many keys of a slot there are in all databases.</summary>
     public long CountOf(int slot)
@@ -81,7 +98,8 @@ internal sealed class ForeignKeys(CommandEngine engine)
     /// <summary>Removes some keys that are out of date; false if there was nothing to do.</summary>
     public bool RemoveSome(long nowMs)
     {
-        if (!Any || engine.Cluster is not { IsKnown: true } cluster)
+        // Without a lease the slot map may be stale, so delete nothing.
+        if (!(_isNews || _isRemoving) || engine.Cluster is not { View.Map: not null } cluster || !engine.ExpiresKeys(nowMs))
         {
             return false;
         }
@@ -91,17 +109,16 @@ internal sealed class ForeignKeys(CommandEngine engine)
             Look(cluster);
         }
 
-        // Whoever may not write does not know either whether he still has the slots.
-        if (!_isRemoving || !engine.ExpiresKeys(nowMs))
+        if (!_isRemoving)
         {
             return false;
         }
 
         Database database = engine.Store[_database];
-        var search = new Search(this, cluster);
-        for (int scans = 0; scans < ScansPerRound && _found.Count < KeysPerRound && database.Count > 0; scans++)
+        ForeignKeys keys = this;
+        for (int scans = 0; scans < ScansPerRound && _found.Count < KeysPerRound; scans++)
         {
-            _cursor = database.Scan(_cursor, ref search, static (ref Search it, Entry entry) => it.See(entry));
+            _cursor = database.Count == 0 ? 0 : database.Scan(_cursor, ref keys, static (ref ForeignKeys it, Entry entry) => it.Collect(entry));
             if (_cursor == 0)
             {
                 break;
@@ -120,8 +137,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
 
     private void Look(ClusterState cluster)
     {
-        (_isNews, _isRemoving, Any) = (false, false, cluster.Import is not null);
-        _abandoned.RemoveWhere(cluster.Owns);
+        (_isNews, _isRemoving, _hasAny) = (false, false, cluster.Import is not null);
         for (int index = 0; index < engine.Store.DatabaseCount; index++)
         {
             Database database = engine.Store[index];
@@ -129,15 +145,36 @@ internal sealed class ForeignKeys(CommandEngine engine)
             {
                 if (!cluster.Owns(slot) && database.CountOfGroup(slot) > 0)
                 {
-                    Any = true;
-                    _isRemoving = IsOutOfDate(cluster, slot);
+                    _hasAny = true;
+                    _isRemoving = Proofs.AllowsRemoval(slot);
                 }
             }
         }
+
+        ReportStrayKeys();
     }
 
-    private bool IsOutOfDate(ClusterState cluster, int slot) =>
-        !cluster.Owns(slot) && (cluster.View.Map!.IsHandedOver(slot) || _abandoned.Contains(slot)) && cluster.Import?.Move.Has(slot) != true;
+    private void ReportStrayKeys()
+    {
+        long count = CountStray();
+        if (count > _strayKeysReported)
+        {
+            engine.Server.Log(
+                3,
+                $"This node holds {count} keys of slots that its shard does not own. They are kept and take memory, but are not served or counted. If they come from a backup, load that file "
+                + "into a standalone node and copy the keys through a router. If the other shards have them, as after a restart during a slot move, remove them with CLUSTER DELSTRAYKEYS");
+        }
+
+        _strayKeysReported = count;
+    }
+
+    private void Collect(Entry entry)
+    {
+        if (Proofs.AllowsRemoval(KeySlot.Of(entry.Key)))
+        {
+            _found.Add(entry.Key.ToArray());
+        }
+    }
 
     private void Remove(Database database)
     {
@@ -157,18 +194,9 @@ internal sealed class ForeignKeys(CommandEngine engine)
             engine.KeyChanged(by: null, database, key);
         }
 
+        // Otherwise no snapshot is due, and the next start would load the keys again.
+        propagation.Changes += _found.Count;
         propagation.Flush();
         _found.Clear();
-    }
-
-    private readonly ref struct Search(ForeignKeys keys, ClusterState cluster)
-    {
-        public void See(Entry entry)
-        {
-            if (keys.IsOutOfDate(cluster, KeySlot.Of(entry.Key)))
-            {
-                keys._found.Add(entry.Key.ToArray());
-            }
-        }
     }
 }

@@ -3,12 +3,15 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Slots that are on their way here. Nobody but the connection that brings them sees their keys before the slots belong to this shard.</summary>
+/// <summary>One attempt to import the slots of a move. Only the source's connection sees their keys before the slots belong to this shard.</summary>
 /// <param name="move">The move.</param>
-/// <param name="session">The connection of the master that has them.</param>
+/// <param name="session">The connection of the source.</param>
 internal sealed class SlotImport(SlotMove move, ClientSession session)
 {
     public SlotMove Move { get; } = move;
+
+    /// <summary>The id of the source's connection; later connections have larger ones.</summary>
+    public long SessionId { get; } = session.Id;
 
     /// <summary>Null once it is gone.</summary>
     public ClientSession? Session { get; set; } = session;
@@ -16,6 +19,9 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>Whether every key is here: from now on the slots may belong to this shard at any moment.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>Keys that were here already have been removed by somebody else.</summary>
+    /// <summary>Keys that were here already have been removed by another client.</summary>
     public bool IsBroken { get; set; }
+
+    /// <summary>The error that answers every further command of the source; null while the import can succeed.</summary>
+    public string? Failure { get; set; }
 }

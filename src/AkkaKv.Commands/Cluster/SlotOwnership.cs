@@ -10,7 +10,14 @@ public sealed class SlotOwnership
     private readonly CommandEngine _engine;
     private bool _isGivenUp;
 
-    internal SlotOwnership(CommandEngine engine) => (_engine, Redirections, Notices) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings));
+    internal SlotOwnership(CommandEngine engine) =>
+        (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings), new SlotImports(engine));
+
+    /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null. A host without files sets none.</summary>
+    public Func<string?>? KeepFilesAside { get; set; }
+
+    /// <summary>Slots that are on their way here.</summary>
+    internal SlotImports Imports { get; }
 
     /// <summary>Tells clients what becomes of the slots.</summary>
     internal SlotNotices Notices { get; }
@@ -77,7 +84,18 @@ public sealed class SlotOwnership
 
         if (cluster.Import is { } import && !view.Map!.Moves.Contains(import.Move))
         {
-            End(cluster, import, isWanted: cluster.Owns(import.Move.Slots[0].First));
+            Imports.End();
+        }
+
+        // The keys that are being loaded are not in the store yet, and nothing is known of their origin.
+        ForeignKeys foreign = _engine.ForeignKeys;
+        if (view.Map is { } map && _engine.Server.Loading is null)
+        {
+            foreign.Proofs.Learn(cluster.ShardName, before.Map, map, slot => foreign.CountOf(slot) == 0);
+        }
+        else
+        {
+            foreign.Proofs.Forget();
         }
 
         _engine.ForeignKeys.LookAgain();
@@ -134,90 +152,49 @@ public sealed class SlotOwnership
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
         : Enumerable.Range(0, _engine.Store.DatabaseCount).Any(index => _engine.Store[index].Count > 0);
 
-    /// <summary>A connection begins to bring the keys of a move. Returns why it cannot yet, or null.</summary>
-    internal string? BeginImport(ClientSession session, string moveId)
+    /// <summary>A connection begins to send the keys of a move. Returns why it cannot yet, or null.</summary>
+    internal string? BeginImport(ClientSession session, string moveId) =>
+        _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
+
+    /// <summary>Has the keys of other shards' slots removed; if some may exist nowhere else, the files are kept aside first. Returns why it cannot, or null.</summary>
+    internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
-        ClusterState cluster = _engine.Cluster!;
-        if (_isGivenUp)
+        ForeignKeys foreign = _engine.ForeignKeys;
+        long unproven = slots.Where(foreign.Proofs.MayBeOnlyCopy).Sum(foreign.CountOf);
+        if (unproven > 0)
         {
-            return "TRYAGAIN This node is about to belong to no shard";
-        }
-
-        if (cluster.View.Map?.Moves.FirstOrDefault(move => move.Id == moveId && move.To == cluster.ShardName) is not { } move)
-        {
-            return "TRYAGAIN This node has not heard yet that slots come to it";
-        }
-
-        if (cluster.Import is { } former && former.Session != session)
-        {
-            if (former.Session is { } bringer)
+            if (KeepFilesAside?.Invoke() is { } problem)
             {
-                _engine.Abort(bringer, "another connection brings slots");
+                return $"ERR This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
             }
 
-            End(cluster, former, isWanted: false);
+            _engine.Server.Log(3, $"Removing {unproven} stray keys of slots that this shard does not own. If they are still needed, take them from the data files that were kept aside");
         }
 
-        if (CountKeys(move) > 0)
-        {
-            _engine.ForeignKeys.Abandon(move);
-            return "TRYAGAIN What is left here of these slots is removed first";
-        }
+        foreign.Discard(slots);
+        return null;
+    }
 
-        session.Import = new SlotImport(move, session);
-        cluster.SetImport(session.Import);
+    /// <summary>The node has become a master or a replica.</summary>
+    internal void RoleChanged()
+    {
         _engine.ForeignKeys.LookAgain();
-        return null;
-    }
-
-    /// <summary>The connection has brought every key. Returns why that is not so, or null.</summary>
-    internal string? CompleteImport(ClientSession session, string moveId)
-    {
-        if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || _engine.Cluster!.Import != import)
+        if (!_engine.Replication.IsReplica || _engine.Cluster is not { View.Map: { } map } cluster)
         {
-            return "ERR The keys of these slots are not all here";
+            return;
         }
 
-        import.IsComplete = true;
-        _engine.Cluster.SetImport(import);
-        return null;
-    }
-
-    /// <summary>A connection that brings keys is gone. If all are here, the slots may be this shard's at any moment.</summary>
-    internal void BringerGone(SlotImport import)
-    {
-        import.Session = null;
-        if (_engine.Cluster is { } cluster && cluster.Import == import && !import.IsComplete)
+        // The source starts over with the next master, and this node gets those keys as a replica.
+        Imports.End();
+        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(RemovalProofs.SlotsOf))
         {
-            End(cluster, import, isWanted: false);
-        }
-    }
-
-    /// <summary>Keys were removed that nobody has named.</summary>
-    internal void KeysRemoved()
-    {
-        if (_engine.Cluster?.Import is { } import)
-        {
-            import.IsBroken = true;
-        }
-    }
-
-    private void End(ClusterState cluster, SlotImport import, bool isWanted)
-    {
-        cluster.SetImport(null);
-        if (import.Session is { } session)
-        {
-            session.Import = null;
-        }
-
-        if (!isWanted)
-        {
-            _engine.ForeignKeys.Abandon(import.Move);
+            _engine.ForeignKeys.Proofs.Revoke(slot);
         }
     }
 
     private void Decided(long nowMs)
     {
+        _engine.Expiry.ResumeDeferred();
         _engine.Waiting.SlotsDecided();
         _engine.Waiting.ResumeReady(nowMs);
     }

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Execution;
 
@@ -12,9 +13,13 @@ public sealed class ExpiryPolicy
     /// <summary>How many expired keys are removed before somebody looks at the clock: some tens of microseconds of work.</summary>
     private const int KeysPerRound = 32;
 
+    /// <summary>How many places of the expiry index are searched for deferred keys in about the same time.</summary>
+    private const int PlacesPerRound = 1024;
+
     private readonly CommandEngine _engine;
     private readonly KeyBuffer _key = new();
     private int _nextDatabase;
+    private bool _isResuming;
 
     internal ExpiryPolicy(CommandEngine engine)
     {
@@ -28,6 +33,24 @@ public sealed class ExpiryPolicy
 
     /// <summary>Removal of what the clients of a writable replica have written.</summary>
     internal ReplicaExpiry OfReplica { get; }
+
+    /// <summary>
+    /// Whether this shard decides when a key has expired. It does not in a slot that it does not own, nor in one that it is handing over: the target has the key, and would announce its expiry
+    /// a second time.
+    /// </summary>
+    internal bool Decides(ReadOnlySpan<byte> key)
+    {
+        if (_engine.Cluster is not { } cluster)
+        {
+            return true;
+        }
+
+        int slot = KeySlot.Of(key);
+        return cluster.Owns(slot) && !cluster.Holds(slot);
+    }
+
+    /// <summary>Slots have changed hands, or have stayed: keys whose expiry was deferred are considered again.</summary>
+    internal void ResumeDeferred() => _isResuming = true;
 
     /// <summary>Removes an expired key, tells replicas, watchers and listeners.</summary>
     internal void Remove(Database database, ReadOnlySpan<byte> key)
@@ -61,6 +84,12 @@ public sealed class ExpiryPolicy
         if (!_engine.ExpiresKeys(nowMs))
         {
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
+        }
+
+        // Nothing is deferred meanwhile, so this ends.
+        if (_isResuming && ResumeSome())
+        {
+            return true;
         }
 
         for (int i = 0; i < _engine.Store.DatabaseCount; i++)
@@ -125,10 +154,27 @@ public sealed class ExpiryPolicy
         return expiring == 0 ? 0 : 100 * stale / expiring;
     }
 
+    private bool ResumeSome()
+    {
+        _isResuming = false;
+        for (int i = 0; i < _engine.Store.DatabaseCount && !_isResuming; i++)
+        {
+            _isResuming = _engine.Store[i].ResumeExpiry(PlacesPerRound);
+        }
+
+        return _isResuming;
+    }
+
     private readonly struct Round(ExpiryPolicy policy, Database database)
     {
         public void Remove(Entry entry)
         {
+            if (!policy.Decides(entry.Key))
+            {
+                database.DeferExpiry(entry);
+                return;
+            }
+
             policy.Remove(database, entry.Key);
             policy._engine.Propagation.Flush();
         }

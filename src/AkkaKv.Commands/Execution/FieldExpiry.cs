@@ -45,8 +45,19 @@ internal sealed class FieldExpiry(CommandEngine engine)
     /// <summary>Removes expired fields that nobody asks for, of the hash whose turn it is; they go out as one command. Returns false if there is none.</summary>
     public bool RemoveFromNextHash(Database database, long nowMs)
     {
-        if (database.ExpiringHashCount == 0 || nowMs <= database.NextFieldExpiryMs
-            || RemoveFrom(database, _key.Hold(database.NextExpiringHash), nowMs) == 0)
+        if (database.ExpiringHashCount == 0 || nowMs <= database.NextFieldExpiryMs)
+        {
+            return false;
+        }
+
+        ReadOnlySpan<byte> key = _key.Hold(database.NextExpiringHash);
+        if (!engine.Expiry.Decides(key))
+        {
+            database.DeferFieldExpiry(key);
+            return true;
+        }
+
+        if (RemoveFrom(database, key, nowMs) == 0)
         {
             return false;
         }

@@ -82,6 +82,11 @@ internal sealed class Gates
             return ErrorText.OutOfMemory;
         }
 
+        if (session.Import?.Failure is { } failure)
+        {
+            return Encoding.UTF8.GetBytes(failure);
+        }
+
         // What the system will not give is refused before the command has begun to change anything.
         if ((any & CommandFlags.DenyOom) != 0
             && (_engine.Store.IsShortOfMemory || (request.Raw.Length >= HugeRequest && !_engine.Store.CanTake(request.Raw.Length))))

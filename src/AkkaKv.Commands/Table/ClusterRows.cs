@@ -67,6 +67,11 @@ internal static class ClusterRows
                     Syntax = "start-slot_end-slot{start-slot.int end-slot.int}+",
                     Complexity = "O(N)",
                 },
+                new("delstraykeys", 2, "9.0.0", Admin | NoScript | NoMulti, SlotMoveCommands.DeleteStrayKeys)
+                {
+                    Summary = "Removes the keys that this node holds of other shards' slots, after it has kept its files aside.",
+                    Complexity = "O(N) where N is the number of keys of the node",
+                },
                 new("failover", -2, "3.0.0", Admin | Stale | NoAsyncLoading, FailoverCommand.Run)
                 {
                     Summary = "Makes this replica take over from its master.",

@@ -11,6 +11,9 @@ namespace AkkaKv.Keyspace.Expiry;
 /// </summary>
 internal sealed unsafe class ExpiringHashes : IDisposable
 {
+    /// <summary>Later than any field can expire, and exact as a score.</summary>
+    private const long DeferredMs = 1L << 62;
+
     private readonly SortedSetRoot* _root = (SortedSetRoot*)NativeMemory.AllocZeroed((nuint)sizeof(SortedSetRoot));
     private readonly LargeSortedSet _hashes;
 
@@ -42,6 +45,17 @@ internal sealed unsafe class ExpiringHashes : IDisposable
             _hashes.Add(key, nextExpiryMs);
         else
             _hashes.ChangeScore(element, nextExpiryMs);
+    }
+
+    /// <summary>Puts a hash behind all others, until <see cref="Set"/> is called for it.</summary>
+    public void Defer(ReadOnlySpan<byte> key) => Set(key, DeferredMs);
+
+    /// <summary>The key of a hash that was deferred; false if there is none.</summary>
+    public bool TryGetDeferred(out ReadOnlySpan<byte> key)
+    {
+        var isDeferred = Count > 0 && (long)_hashes.Tree.At(Count - 1).Score == DeferredMs;
+        key = isDeferred ? _hashes.Tree.At(Count - 1).Element.Key : default;
+        return isDeferred;
     }
 
     /// <summary>No field of this hash expires any more, or it has lost its key.</summary>

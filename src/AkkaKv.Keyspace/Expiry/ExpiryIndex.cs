@@ -21,6 +21,8 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     private readonly List<nint> _pages = [];
     private int _firstPageCapacity;
+    private long _deferredCount;
+    private uint _resumeAt;
 
     static ExpiryIndex()
     {
@@ -54,6 +56,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         Debug.Assert(expireAtMs != Database.NoExpiry);
         AssertHas(entry);
+        EndDeferral(entry);
         entry.ExpireAtMs = expireAtMs;
         Place(entry.ExpiryPlace, new Node { ExpireAtMs = expireAtMs, Entry = entry });
     }
@@ -62,12 +65,40 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public void Remove(EntryBlock entry)
     {
         AssertHas(entry);
+        EndDeferral(entry);
         var place = entry.ExpiryPlace;
         entry.ExpireAtMs = Database.NoExpiry;
         var last = (uint)--Count;
         if (place != last)
             Place(place, *At(last));
         GiveBackRoom();
+    }
+
+    /// <summary>Orders an entry as if it never expired. The entry keeps its own time, and the difference marks it as deferred.</summary>
+    public void Defer(EntryBlock entry)
+    {
+        AssertHas(entry);
+        if (At(entry.ExpiryPlace)->ExpireAtMs == long.MaxValue)
+            return;
+        _deferredCount++;
+        SiftDown(entry.ExpiryPlace, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
+    }
+
+    /// <summary>Looks at the next <paramref name="places"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.</summary>
+    public bool ResumeSome(int places)
+    {
+        if (_deferredCount == 0)
+            return false;
+        for (var i = 0; i < places && _deferredCount > 0; i++)
+        {
+            if (_resumeAt >= Count)
+                _resumeAt = 0;
+            var node = *At(_resumeAt++);
+            if (node.ExpireAtMs == long.MaxValue)
+                Change(node.Entry, node.Entry.ExpireAtMs);
+        }
+
+        return true;
     }
 
     /// <summary>Puts <paramref name="successor"/>, with room for an expiry, where <paramref name="entry"/> is.</summary>
@@ -115,6 +146,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public void Dispose()
     {
         Count = 0;
+        _deferredCount = 0;
         while (_pages.Count > 1)
             RemoveLastPage();
         FreeFirstPage();
@@ -124,6 +156,12 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         Debug.Assert(place >> PageShift < _pages.Count);
         return (Node*)_pages[(int)(place >> PageShift)] + (place & (EntriesPerPage - 1));
+    }
+
+    private void EndDeferral(EntryBlock entry)
+    {
+        if (_deferredCount > 0 && At(entry.ExpiryPlace)->ExpireAtMs != entry.ExpireAtMs)
+            _deferredCount--;
     }
 
     private void Place(uint place, Node node)

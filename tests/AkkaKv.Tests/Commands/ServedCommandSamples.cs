@@ -458,6 +458,7 @@ internal static class ServedCommandSamples
         new("cluster|leave", "CLUSTER LEAVE ON", ReplyShape.Error),
         new("cluster|cancelslotmigrations", "CLUSTER CANCELSLOTMIGRATIONS", ReplyShape.Error),
         new("cluster|getslotmigrations", "CLUSTER GETSLOTMIGRATIONS", ReplyShape.Error),
+        new("cluster|delstraykeys", "CLUSTER DELSTRAYKEYS", ReplyShape.Error),
         new("cluster|importslots", "CLUSTER IMPORTSLOTS START a", ReplyShape.Error),
         new("cluster|migrateslots", "CLUSTER MIGRATESLOTS SLOTSRANGE 0 1 NODE a", ReplyShape.Error),
         new("cluster|links", "CLUSTER LINKS", ReplyShape.Error),

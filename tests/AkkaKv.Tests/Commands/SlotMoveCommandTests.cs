@@ -122,6 +122,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     {
         _source.Line("SET hello 1");
         _source.Line("SET bar 1");
+        Learn(_source, First.Begin(Move)!);
         Learn(_source, First.Begin(Move)!.Complete("m1")!);
         Assert.Equal("(integer) 1", _source.Line("DBSIZE"));
         RemoveForeignKeys(_source);

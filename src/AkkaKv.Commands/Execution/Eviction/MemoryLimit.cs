@@ -115,8 +115,8 @@ internal sealed class MemoryLimit
         long freed = 0;
         bool isLate = false;
 
-        // What has expired is gone for everybody, so it goes before anything that somebody could still read.
-        for (long before = UsedByData; freed < toFree && !isLate && _engine.Expiry.RemoveSome(nowMs);)
+        // Expired keys and the leftovers of slot moves are invisible already, so they go before anything that a client could still read.
+        for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
         {
             freed = before - UsedByData;
             isLate = _engine.Server.TimestampNanoseconds - started > limit;
@@ -127,7 +127,8 @@ internal sealed class MemoryLimit
             EvictionCandidate? victim = _engine.Settings.MaxMemoryPolicy.Order == EvictionOrder.None ? null : _victims.Find(nowMs);
             if (victim is null)
             {
-                return EvictionState.Exhausted;
+                // The keys of a failed import are leftovers, which the second round removes.
+                return _engine.Slots.Imports.FailForLackOfMemory() ? Evict(nowMs, replyBytes) : EvictionState.Exhausted;
             }
 
             freed += Evict(victim);

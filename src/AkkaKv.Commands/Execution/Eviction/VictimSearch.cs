@@ -5,10 +5,13 @@ namespace AkkaKv.Commands.Execution.Eviction;
 
 /// <summary>
 /// Finds the key that the policy evicts next. LRU and LFU look at <c>maxmemory-samples</c> keys of every database and take the best that any sample so
-/// far has shown; the key that expires next is known exactly.
+/// far has shown; the key that expires next is known exactly. Keys of slots that this shard does not own are never victims.
 /// </summary>
 internal sealed class VictimSearch(CommandEngine engine)
 {
+    /// <summary>After this many keys of other shards in a row, a database counts as having no key to evict.</summary>
+    private const int DrawsMax = 256;
+
     private readonly EvictionPool _pool = new();
     private readonly EvictionCandidate _single = new();
     private EvictionPolicy _policy = EvictionPolicy.NoEviction;
@@ -58,16 +61,9 @@ internal sealed class VictimSearch(CommandEngine engine)
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
         {
             Database database = engine.Store[i];
-            long count = CountOf(database);
-            if (count == 0)
+            for (long sample = Math.Min(engine.Settings.MaxMemorySamples, CountOf(database)); sample > 0 && RandomOf(database) is { Exists: true } entry; sample--)
             {
-                continue;
-            }
-
-            found = true;
-            for (long sample = Math.Min(engine.Settings.MaxMemorySamples, count); sample > 0; sample--)
-            {
-                Entry entry = RandomOf(database);
+                found = true;
                 _pool.Offer(i, entry.Key, Score(entry, nowMs));
             }
         }
@@ -82,9 +78,9 @@ internal sealed class VictimSearch(CommandEngine engine)
         {
             _nextDatabase = (_nextDatabase + 1) % engine.Store.DatabaseCount;
             Database database = engine.Store[_nextDatabase];
-            if (CountOf(database) > 0)
+            if (CountOf(database) > 0 && RandomOf(database) is { Exists: true } entry)
             {
-                _single.Set(_nextDatabase, RandomOf(database).Key, score: 0);
+                _single.Set(_nextDatabase, entry.Key, score: 0);
                 return _single;
             }
         }
@@ -98,6 +94,7 @@ internal sealed class VictimSearch(CommandEngine engine)
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
         {
             Database database = engine.Store[i];
+            DeferForeignKeys(database);
             if (database.ExpiringCount > 0 && (earliest is null || database.NextExpireAtMs < earliest.NextExpireAtMs))
             {
                 earliest = database;
@@ -109,8 +106,22 @@ internal sealed class VictimSearch(CommandEngine engine)
             return null;
         }
 
+        if (!engine.Owns(earliest.NextExpiringEntry.Key))
+        {
+            return FindAny();
+        }
+
         _single.Set(earliest.Index, earliest.NextExpiringEntry.Key, score: 0);
         return _single;
+    }
+
+    /// <summary>Moves keys of other shards away from the front of the expiry order, a bounded number at a time.</summary>
+    private void DeferForeignKeys(Database database)
+    {
+        for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)
+        {
+            database.DeferExpiry(entry);
+        }
     }
 
     private long Score(Entry entry, long nowMs) =>
@@ -118,10 +129,21 @@ internal sealed class VictimSearch(CommandEngine engine)
             ? byte.MaxValue - UseCounter.At(entry.AccessClock, nowMs, engine.Settings.LfuDecayMinutes)
             : AccessClock.IdleSeconds(entry.AccessClock, nowMs);
 
-    private bool MayGo(Entry entry) => !_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry;
+    private bool MayGo(Entry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.Owns(entry.Key);
 
     private long CountOf(Database database) => _policy.OnlyExpiring ? database.ExpiringCount : database.Count;
 
-    private Entry RandomOf(Database database) =>
-        _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.NextRandom()) : database.RandomEntry(engine.NextRandom());
+    private Entry RandomOf(Database database)
+    {
+        for (int i = 0; i < DrawsMax; i++)
+        {
+            Entry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.NextRandom()) : database.RandomEntry(engine.NextRandom());
+            if (engine.Owns(entry.Key))
+            {
+                return entry;
+            }
+        }
+
+        return default;
+    }
 }

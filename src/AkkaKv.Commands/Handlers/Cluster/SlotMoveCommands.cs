@@ -114,13 +114,38 @@ internal static class SlotMoveCommands
         }
 
         SlotOwnership slots = context.Engine.Slots;
-        if ((isStart ? slots.BeginImport(context.Session, id) : slots.CompleteImport(context.Session, id)) is { } error)
+        if ((isStart ? slots.BeginImport(context.Session, id) : slots.Imports.Complete(context.Session, id)) is { } error)
         {
             context.Reply.Error(error);
             return;
         }
 
         context.Reply.Ok();
+    }
+
+    /// <summary>CLUSTER DELSTRAYKEYS: removes, in the background, the keys of other shards' slots that no move accounts for. Answers how many there are.</summary>
+    public static void DeleteStrayKeys(CommandContext context)
+    {
+        if (ClusterCommands.FindKnown(context) is null)
+        {
+            return;
+        }
+
+        // Without a lease the slot map may be stale, and the keys may belong to an import.
+        if (context.Engine.Replication.IsReplica || context.Engine.Replication.IsFenced)
+        {
+            context.Reply.Error("ERR Stray keys are removed by the serving master of a shard"u8);
+            return;
+        }
+
+        List<int> slots = [.. context.Engine.ForeignKeys.StraySlots];
+        if (context.Engine.Slots.DiscardKeys(slots) is { } error)
+        {
+            context.Reply.Error(error);
+            return;
+        }
+
+        context.Reply.Integer(slots.Sum(context.Engine.ForeignKeys.CountOf));
     }
 
     private static bool RefusesAsReplica(CommandContext context)

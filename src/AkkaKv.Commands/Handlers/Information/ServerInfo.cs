@@ -136,6 +136,11 @@ internal static class ServerInfo
     {
         text.Section("Cluster");
         text.Flag("cluster_enabled", context.Engine.VisibleCluster(context.Session) is not null);
+        if (context.Engine.VisibleCluster(context.Session) is not null)
+        {
+            text.Field("cluster_foreign_keys", context.Engine.ForeignKeys.CountAll());
+            text.Field("cluster_stray_keys", context.Engine.ForeignKeys.CountStray());
+        }
     }
 
     public static void WriteKeyspace(CommandContext context, InfoText text)
@@ -147,11 +152,11 @@ internal static class ServerInfo
             long keys = database.Count - context.Engine.ForeignKeys.CountIn(database);
             if (keys > 0)
             {
-                string facts = string.Create(CultureInfo.InvariantCulture, $"keys={keys},expires={database.ExpiringCount},avg_ttl={AverageTtl(context, database)}");
+                string facts = string.Create(CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
                 if (database.ExpiringHashCount > 0)
                 {
                     // Of Redis 7.4; readers of 7.0 do not see it where nobody uses it.
-                    facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={database.ExpiringHashCount}");
+                    facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={Math.Min(keys, database.ExpiringHashCount)}");
                 }
 
                 text.Field(string.Create(CultureInfo.InvariantCulture, $"db{i}"), facts);

@@ -87,19 +87,21 @@ internal static class EnumerationCommands
     public static void RandomKey(CommandContext context)
     {
         context.Engine.Propagation.SendSeparately();
-        // On a replica an expired key stays until the master removes it, and all keys may be of that kind.
-        bool mayFindNone = !context.Engine.ExpiresKeys(context.NowMs) && context.Database.ExpiringCount == context.Database.Count;
+        Database database = context.Database;
         ForeignKeys foreign = context.Engine.ForeignKeys;
-        bool areAllForeign = foreign.CountIn(context.Database) == context.Database.Count;
-        for (int tries = 0; context.Database.Count > 0 && !areAllForeign; tries++)
+        long hidden = foreign.CountIn(database);
+
+        // On a replica an expired key stays until the master removes it, and all keys may be of that kind.
+        bool mayFindNone = database.ExpiringCount + hidden >= database.Count;
+        for (int tries = 0; database.Count > hidden;)
         {
-            Entry entry = context.Database.RandomEntry(context.Engine.NextRandom());
+            Entry entry = database.RandomEntry(context.Engine.NextRandom());
             if (foreign.Hides(entry.Key))
             {
                 continue;
             }
 
-            if (!entry.IsExpired(context.NowMs) || (mayFindNone && tries == RandomTriesMax))
+            if (!entry.IsExpired(context.NowMs) || (mayFindNone && !context.MayExpire(entry.Key) && tries++ == RandomTriesMax))
             {
                 context.Reply.Bulk(entry.Key);
                 return;

@@ -64,7 +64,7 @@ internal static class SerializationCommands
             return;
         }
 
-        if (expireAtMs != Database.NoExpiry && expireAtMs <= context.NowMs && !context.IsFromMaster && !context.Engine.Replication.IsReplica)
+        if (expireAtMs != Database.NoExpiry && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
             context.Database.Remove(name);
             RemoveInstead(context, key, isThere);

@@ -155,7 +155,7 @@ internal struct TrimOptions
         }
 
         // A master has trimmed exactly what it tells its replicas to trim.
-        if (context.IsFromMaster)
+        if (context.IsReplicated)
         {
             return true;
         }

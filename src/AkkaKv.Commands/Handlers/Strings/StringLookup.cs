@@ -22,7 +22,7 @@ internal static class StringLookup
 
     /// <summary>The longest value in bytes: proto-max-bulk-len, because what is longer could not be sent. A master's word is not doubted.</summary>
     public static long SizeLimit(this CommandContext context) =>
-        context.IsFromMaster ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
+        context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
     /// <summary>Whether a value may become that long; checked before memory is taken for it.</summary>
     public static bool FitsSizeLimit(this CommandContext context, long length, long added)

@@ -1,0 +1,132 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>The target's side of slot moves: starts, completes and ends imports, one at a time.</summary>
+internal sealed class SlotImports(CommandEngine engine)
+{
+    /// <summary>The last import that did not fit, and the limit at that time.</summary>
+    private (SlotImport Import, long MaxMemory)? _tooLarge;
+
+    /// <summary>A connection begins to send the keys of a move. Returns why it cannot yet, or null.</summary>
+    public string? Begin(ClientSession session, string moveId)
+    {
+        ClusterState cluster = engine.Cluster!;
+        if (cluster.View.Map?.Moves.FirstOrDefault(move => move.Id == moveId && move.To == cluster.ShardName) is not { } move)
+        {
+            return "TRYAGAIN This node has not heard yet that slots come to it";
+        }
+
+        // Sources of earlier releases start over after any other error, without end, and each attempt would evict more keys. After TRYAGAIN they give up in time.
+        if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
+        {
+            return $"TRYAGAIN {failed.Import.Failure}";
+        }
+
+        if (cluster.Import is { } former)
+        {
+            if (former.Move != move)
+            {
+                return "TRYAGAIN This node is importing the slots of another move";
+            }
+
+            if (former.SessionId > session.Id)
+            {
+                return "ERR A newer connection imports these slots";
+            }
+
+            if (former.Session is { } source && source != session)
+            {
+                engine.Abort(source, "another connection brings slots");
+            }
+
+            Discard(former);
+        }
+
+        ForeignKeys foreign = engine.ForeignKeys;
+        List<int> occupied = [.. RemovalProofs.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
+        if (occupied.Count > 0)
+        {
+            return engine.Slots.DiscardKeys(occupied) ?? "TRYAGAIN What is left here of these slots is removed first";
+        }
+
+        session.Import = new SlotImport(move, session);
+        cluster.SetImport(session.Import);
+        foreign.Proofs.BeginImport(move);
+        foreign.LookAgain();
+        return null;
+    }
+
+    /// <summary>The connection has sent every key. Returns why that is not so, or null.</summary>
+    public string? Complete(ClientSession session, string moveId)
+    {
+        if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || engine.Cluster!.Import != import)
+        {
+            return "ERR The keys of these slots are not all here";
+        }
+
+        import.IsComplete = true;
+        engine.Cluster.SetImport(import);
+        return null;
+    }
+
+    /// <summary>The source's connection is gone. If all keys are here, the slots may be this shard's at any moment.</summary>
+    public void SourceDisconnected(SlotImport import)
+    {
+        import.Session = null;
+        if (engine.Cluster?.Import == import && !import.IsComplete)
+        {
+            Discard(import);
+        }
+    }
+
+    /// <summary>Memory is full and no key can be evicted: an unfinished import gives way to this shard's own clients. Returns whether there was one.</summary>
+    public bool FailForLackOfMemory()
+    {
+        if (engine.Cluster?.Import is not { IsComplete: false } import)
+        {
+            return false;
+        }
+
+        long limit = engine.Settings.MaxMemory;
+        import.Failure = $"OOM The slots do not fit into the target's maxmemory of {limit} bytes; raise it or move fewer slots";
+        _tooLarge = (import, limit);
+        engine.Server.Log(3, $"The import of slots {import.Move} has failed: they do not fit into maxmemory ({limit} bytes). The source keeps them. Raise maxmemory or move fewer slots");
+
+        // The session keeps the import, so that the source hears the reason and not MOVED.
+        import.Session = null;
+        Discard(import);
+        return true;
+    }
+
+    /// <summary>Keys were removed by a command that names none.</summary>
+    public void KeysRemoved()
+    {
+        if (engine.Cluster?.Import is { } import)
+        {
+            import.IsBroken = true;
+        }
+    }
+
+    /// <summary>Ends the import, if there is one, and leaves its keys alone.</summary>
+    public void End()
+    {
+        if (engine.Cluster?.Import is not { } import)
+        {
+            return;
+        }
+
+        engine.Cluster.SetImport(null);
+        if (import.Session is { } session)
+        {
+            session.Import = null;
+        }
+    }
+
+    private void Discard(SlotImport import)
+    {
+        End();
+        engine.ForeignKeys.Discard(RemovalProofs.SlotsOf(import.Move));
+    }
+}
