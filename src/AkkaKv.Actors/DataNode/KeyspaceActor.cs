@@ -136,6 +136,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         if (_engine.Cluster is { } cluster)
         {
             _server.Mover = _mover = new SlotMover(CreateMoveHost());
+            _engine.Slots.KeepFilesAside = () => _persistence.KeepFilesAside("keys of other shards' slots are about to be removed", keepsAppending: true);
             var talk = _talk = CreateTalk(cluster);
             _server.Greeted = other => talk.Ask(other, cluster.Tell());
         }

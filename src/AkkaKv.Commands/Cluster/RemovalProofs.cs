@@ -28,13 +28,19 @@ internal sealed class RemovalProofs
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == Origin.Unknown;
 
-    /// <summary>Takes a newer map.</summary>
+    /// <summary>Takes another map. One that is not newer makes all proofs void.</summary>
     /// <param name="shard">This node's shard.</param>
     /// <param name="before">The last map that this process knew; null: none.</param>
     /// <param name="after">The new one.</param>
     /// <param name="isEmpty">Whether this node has no key of a slot.</param>
     public void Learn(string shard, SlotMap? before, SlotMap after, Func<int, bool> isEmpty)
     {
+        if (after.Version <= before?.Version)
+        {
+            Forget();
+            return;
+        }
+
         IReadOnlyList<SlotMove> known = before?.Moves ?? [];
         foreach (SlotMove ended in known.Except(after.Moves).Where(move => move.From == shard || move.To == shard))
         {
