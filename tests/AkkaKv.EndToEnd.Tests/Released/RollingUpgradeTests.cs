@@ -65,7 +65,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             await UpgradeAsync(port);
             await Eventually.TrueAsync($"three nodes in the quorum with {port}", async () =>
-                await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3");
+                await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3/3");
         }
     }
 
@@ -116,9 +116,11 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task<int> MasterOfAsync(int shard) => int.Parse(
         (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", $"shard{shard + 1}"))[1].Text, null);
 
-    private static async Task StopAsync(int port)
+    /// <summary>The process id is taken from the table that <c>akkakv local</c> prints, because a router answers INFO with that of a master.</summary>
+    private async Task StopAsync(int port)
     {
-        var id = await LocalCluster.ProcessIdAsync(port);
+        var row = await _cluster.Process.LineAsync($"-{port}.log");
+        var id = int.Parse(row.Split(' ', StringSplitOptions.RemoveEmptyEntries)[3], null);
         TestProcess.Signal(id, "TERM");
         await Eventually.TrueAsync($"the end of {port}", () => Task.FromResult(!Directory.Exists($"/proc/{id}")));
     }
