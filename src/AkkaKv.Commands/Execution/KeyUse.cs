@@ -36,6 +36,21 @@ public sealed record KeyUse(EvictionPolicy Policy, int DecayMinutes, long NowMs)
         return facts.IdleSeconds >= 0;
     }
 
+    /// <summary>
+    /// The clock here of a key that comes from another node. That node's time may be ahead, which would look like a whole turn of the clock and make the key the first victim.
+    /// </summary>
+    /// <param name="accessClock">The key's clock there.</param>
+    /// <param name="countsUses">Whether that node's policy is LFU.</param>
+    internal uint Adopt(uint accessClock, bool countsUses)
+    {
+        if (countsUses != Policy.CountsUses)
+        {
+            return NewClock;
+        }
+
+        return countsUses ? UseCounter.NotAfter(accessClock, NowMs) : AccessClock.At(NowMs - (IdleSeconds(accessClock) * 1000));
+    }
+
     private long IdleSeconds(uint accessClock)
     {
         long idle = AccessClock.IdleSeconds(accessClock, NowMs);

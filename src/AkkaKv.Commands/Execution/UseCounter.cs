@@ -12,6 +12,7 @@ public static class UseCounter
 
     private const uint MinuteMask = 0xFFFF;
     private const int MillisecondsPerMinute = 60_000;
+    private const int MinutesPerDay = 24 * 60;
 
     /// <summary>The clock of a key that is created at <paramref name="nowMs"/>.</summary>
     public static uint New(long nowMs) => Clock(nowMs, Initial);
@@ -59,6 +60,9 @@ public static class UseCounter
 
         return Clock(nowMs, counter);
     }
+
+    /// <summary>The clock with its minute set back to <paramref name="nowMs"/>, if that minute is up to a day ahead.</summary>
+    internal static uint NotAfter(uint clock, long nowMs) => (((clock >> 8) - Minute(nowMs)) & MinuteMask) <= MinutesPerDay ? Clock(nowMs, (byte)clock) : clock;
 
     private static uint Clock(long nowMs, byte counter) => (Minute(nowMs) << 8) | counter;
 

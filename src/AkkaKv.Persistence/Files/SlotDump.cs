@@ -27,6 +27,9 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>Whether short strings go together, by MSET.</summary>
     public bool GathersStrings { get; init; } = true;
 
+    /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
+    public bool CountsUses { get; init; }
+
     /// <summary>Whether everything is in a piece.</summary>
     public bool IsComplete { get; private set; }
 
@@ -73,6 +76,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
             _commands.Gather(entry);
         else
             _commands.Write(entry);
+        _commands.Attributes.AddKey(entry, isExpanded: entry.Type == DataType.Set ? !entry.IsIntset : !entry.IsCompact, CountsUses);
     }
 
     private void Write(int database, in SnapshotPart part)
@@ -87,5 +91,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
             return;
         _commands!.Select(database);
         _commands.Write(part);
+        if (part.Kind == SnapshotPartKind.End)
+            _commands.Attributes.AddKey(part.Key, isExpanded: true, CountsUses);
     }
 }

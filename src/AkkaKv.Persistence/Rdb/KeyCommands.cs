@@ -44,6 +44,9 @@ public sealed class KeyCommands(OutputBuffer output)
     /// <summary>How many commands were written.</summary>
     public long Count { get; private set; }
 
+    /// <summary>What follows the keys that were written, with the next <see cref="FlushStrings"/>.</summary>
+    internal KeyAttributes Attributes { get; } = new();
+
     /// <summary>The next commands are for this database.</summary>
     public void Select(int database)
     {
@@ -111,15 +114,23 @@ public sealed class KeyCommands(OutputBuffer output)
             FlushStrings();
     }
 
-    /// <summary>Writes what <see cref="Gather"/> has kept.</summary>
+    /// <summary>Writes what <see cref="Gather"/> has kept, and then the attributes of all keys so far.</summary>
     public void FlushStrings()
     {
-        if (_stringCount == 0)
+        if (_stringCount > 0)
+        {
+            Begin(1 + (2 * _stringCount));
+            RequestWriter.WriteArgument(output, "MSET"u8);
+            _strings.MoveTo(output);
+            _stringCount = 0;
+        }
+
+        if (Attributes.Batch.IsEmpty)
             return;
-        Begin(1 + (2 * _stringCount));
-        RequestWriter.WriteArgument(output, "MSET"u8);
-        _strings.MoveTo(output);
-        _stringCount = 0;
+        Begin(2);
+        RequestWriter.WriteArgument(output, "PING"u8);
+        RequestWriter.WriteArgument(output, Attributes.Batch);
+        Attributes.Clear();
     }
 
     /// <summary>A part of a large value.</summary>

@@ -6,8 +6,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Writes a stream that is visited in parts as the commands that make it elsewhere, none of which takes long there. They tell no more than a client could: when a consumer was last heard of, and deliveries
-/// of entries that are not there any more, are left out.
+/// Writes a stream that is visited in parts as the commands that make it elsewhere, none of which takes long there. When a consumer was last seen goes with the
+/// <see cref="KeyAttributes"/>.
 /// </summary>
 /// <param name="commands">Begins and counts the commands.</param>
 /// <param name="output">Where they go.</param>
@@ -15,6 +15,7 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
 {
     private byte[] _group = [];
     private byte[] _consumer = [];
+    private long _seenAtMs;
 
     /// <summary>Writes the next part.</summary>
     public void Write(ReadOnlySpan<byte> key, in SnapshotPart part)
@@ -89,10 +90,15 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
                 _consumer = part.Name.ToArray();
                 BeginGroup("CREATECONSUMER"u8, key, 5);
                 RequestWriter.WriteArgument(output, _consumer);
+                _seenAtMs = part.SeenAtMs;
+                commands.Attributes.AddConsumer(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.ConsumerPending:
                 foreach (var delivery in part.Deliveries)
                     Claim(key, delivery);
+
+                // A claim counts as a sign of life.
+                commands.Attributes.AddConsumer(key, _group, _consumer, _seenAtMs);
                 break;
         }
     }

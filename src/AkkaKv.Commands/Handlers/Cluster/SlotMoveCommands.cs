@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -121,6 +122,19 @@ internal static class SlotMoveCommands
         }
 
         context.Reply.Ok();
+    }
+
+    /// <summary>A PING of the source that carries <see cref="KeyAttributes"/>.</summary>
+    public static void ApplyKeyAttributes(CommandContext context)
+    {
+        if (KeyAttributes.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))
+        {
+            context.Reply.Ok();
+        }
+        else
+        {
+            context.Reply.Error("ERR Malformed key attributes"u8);
+        }
     }
 
     /// <summary>CLUSTER DELSTRAYKEYS: removes, in the background, the keys of other shards' slots that no move accounts for. Answers how many there are.</summary>

@@ -1,8 +1,10 @@
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -15,6 +17,12 @@ internal static class ConnectionCommands
         if (context.Args.Count > 2)
         {
             context.WrongArgumentCount();
+            return;
+        }
+
+        if (context.Session.Import is not null && context.Args.Count == 2 && KeyAttributes.IsBatch(context.Args[1]))
+        {
+            SlotMoveCommands.ApplyKeyAttributes(context);
             return;
         }
 

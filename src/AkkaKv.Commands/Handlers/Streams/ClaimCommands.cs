@@ -43,7 +43,10 @@ internal static class ClaimCommands
         {
             StreamIdText.TryParse(context.Args[i], isStrict: true, 0, out StreamId id, out _);
             PendingEntry pending = group.FindPending(id);
-            if (!view.TryGetEntry(id, out StreamEntry entry))
+
+            // A large stream that is imported gets its pending list by XCLAIM, and that includes entries which were deleted before they were acknowledged.
+            bool isCopied = context.IsReplicated && options is { Forces: true, JustIds: true } && !pending.Exists;
+            if (!view.TryGetEntry(id, out StreamEntry entry) && !isCopied)
             {
                 if (pending.Exists)
                 {
@@ -67,7 +70,7 @@ internal static class ClaimCommands
             consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
             long deliveries = options.Deliveries ?? (pending.Exists ? pending.Deliveries : 1) + (options.JustIds ? 0 : 1);
             stream.Groups.SetPending(group, consumer, id, options.DeliveredAtMs, deliveries);
-            Reply(context, entry, options.JustIds);
+            Reply(context.Reply, id, entry, options.JustIds);
             written++;
             context.PropagatePending(key, group, consumer.Name, context.Args[i], options.DeliveredAtMs, deliveries);
             context.SignalChanged();
@@ -126,7 +129,7 @@ internal static class ClaimCommands
                 consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
                 long deliveries = pending.Deliveries + (justIds ? 0 : 1);
                 stream.Groups.SetPending(group, consumer, id, context.NowMs, deliveries);
-                Reply(claimed, entry, justIds);
+                Reply(claimed, id, entry, justIds);
                 written++;
                 count--;
                 context.PropagatePending(key, group, consumer.Name, id, context.NowMs, deliveries);
@@ -171,13 +174,11 @@ internal static class ClaimCommands
         stream.Groups.RemovePending(group, pending.Id);
     }
 
-    private static void Reply(CommandContext context, StreamEntry entry, bool justId) => Reply(context.Reply, entry, justId);
-
-    private static void Reply(ReplyWriter reply, StreamEntry entry, bool justId)
+    private static void Reply(ReplyWriter reply, StreamId id, StreamEntry entry, bool justId)
     {
         if (justId)
         {
-            reply.Id(entry.Id);
+            reply.Id(id);
         }
         else
         {

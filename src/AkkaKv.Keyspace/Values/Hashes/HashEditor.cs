@@ -144,6 +144,16 @@ public readonly unsafe ref struct HashEditor
         Root->Bytes += _place.Heap.UsedBytes - before;
     }
 
+    /// <summary>Makes a compact hash a table, however small it is.</summary>
+    public void Expand()
+    {
+        _place.BeginChange();
+        if (_place.Block.HasExpiringFields)
+            ExpiringTable.Convert(_place);
+        else
+            ConvertToTable();
+    }
+
     private bool FitsPacked(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
         var limit = _place.Limits.HashMaxListpackValue;

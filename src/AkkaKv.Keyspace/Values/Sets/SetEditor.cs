@@ -106,6 +106,13 @@ public readonly unsafe ref struct SetEditor
         Root->Bytes += _place.Heap.UsedBytes - before;
     }
 
+    /// <summary>Makes a compact set of integers one that can hold any member.</summary>
+    public void Expand()
+    {
+        _place.BeginChange();
+        ConvertFromIntegers(longestMember: 0, added: 0);
+    }
+
     private bool AddInteger(long integer)
     {
         var found = Intset.Find(_place.Bytes, integer);

@@ -148,6 +148,13 @@ public readonly unsafe ref struct SortedSetEditor
             PackedSortedSet.Add(_place, member, score);
     }
 
+    /// <summary>Makes a compact sorted set a large one, however small it is.</summary>
+    public void Expand()
+    {
+        _place.BeginChange();
+        MakeLarge();
+    }
+
     private bool FitsPacked(ReadOnlySpan<byte> member)
     {
         var limits = _place.Limits;

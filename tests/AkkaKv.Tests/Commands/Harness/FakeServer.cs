@@ -132,6 +132,16 @@ internal sealed class FakeServer : IServerControl
 
     public void FreeInBackground(IDisposable memory) => Freeing.Add(memory);
 
+    public List<string> Warnings { get; } = [];
+
+    public void Log(int level, string message)
+    {
+        if (level == 3)
+        {
+            Warnings.Add(message);
+        }
+    }
+
     public void RequestTurn() => TurnsRequested++;
 
     public void Sleep(TimeSpan time)

@@ -1,0 +1,150 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Sets;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>
+/// What a client can observe about copied keys and no Redis command can set on an existing key: the access clock, the encoding, and when a stream's consumers were last seen.
+/// </summary>
+/// <remarks>
+/// A batch travels as the argument of a PING behind the commands that make its keys, so a target that does not know the format only echoes it. It is not propagated: replicas have access
+/// clocks and encodings of their own. The format is <see cref="Signature"/>, then records of a kind byte and the key. A key's record goes on with flags, string form and access clock (1, 1 and
+/// 4 bytes), a consumer's with group, name and time (8 bytes). Names have a length of 4 bytes before them; numbers are little-endian.
+/// </remarks>
+public sealed class KeyAttributes
+{
+    private const byte KeyRecord = 1;
+    private const byte ConsumerRecord = 2;
+    private const byte IsExpanded = 1;
+    private const byte CountsUses = 2;
+    private const int KeyTailSize = 2 + sizeof(uint);
+
+    private readonly ArrayBufferWriter<byte> _batch = new();
+
+    /// <summary>The batch so far; empty if it has no record.</summary>
+    internal ReadOnlySpan<byte> Batch => _batch.WrittenSpan;
+
+    private static ReadOnlySpan<byte> Signature => "akkakv-key-attributes-1\n"u8;
+
+    /// <summary>Whether a message is a batch in the format that this release knows.</summary>
+    public static bool IsBatch(ReadOnlySpan<byte> message) => message.StartsWith(Signature);
+
+    /// <summary>Gives the keys of a database their attributes; keys that are missing are skipped. False: the batch is malformed.</summary>
+    /// <param name="batch">A message for which <see cref="IsBatch"/> holds.</param>
+    /// <param name="database">The database of its keys.</param>
+    /// <param name="adoptClock">Turns the source's access clock, and whether it counts uses, into this node's.</param>
+    public static bool TryApply(ReadOnlySpan<byte> batch, Database database, Func<uint, bool, uint> adoptClock)
+    {
+        for (var rest = batch[Signature.Length..]; !rest.IsEmpty;)
+        {
+            var kind = rest[0];
+            rest = rest[1..];
+            if (!TryTakeName(ref rest, out var key))
+                return false;
+            if (kind == KeyRecord && TryTake(ref rest, KeyTailSize, out var tail))
+                ApplyToKey(database, key, tail, adoptClock);
+            else if (kind == ConsumerRecord && TryTakeName(ref rest, out var group) && TryTakeName(ref rest, out var consumer) && TryTake(ref rest, sizeof(long), out var time))
+                ApplyToConsumer(database, key, group, consumer, BinaryPrimitives.ReadInt64LittleEndian(time));
+            else
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Adds the record of a key.</summary>
+    /// <param name="entry">The key.</param>
+    /// <param name="isExpanded">Whether the value has left its compact encoding; it does not return to that when it shrinks.</param>
+    /// <param name="countsUses">Whether the access clock is an LFU counter.</param>
+    internal void AddKey(Entry entry, bool isExpanded, bool countsUses)
+    {
+        Begin(KeyRecord, entry.Key);
+        var tail = _batch.GetSpan(KeyTailSize);
+        tail[0] = (byte)((isExpanded ? IsExpanded : 0) | (countsUses ? CountsUses : 0));
+        tail[1] = (byte)(entry.Type == DataType.String ? entry.Form : StringForm.Plain);
+        BinaryPrimitives.WriteUInt32LittleEndian(tail[2..], entry.AccessClock);
+        _batch.Advance(KeyTailSize);
+    }
+
+    /// <summary>Adds the record of a consumer.</summary>
+    internal void AddConsumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs)
+    {
+        Begin(ConsumerRecord, key);
+        AddName(group);
+        AddName(consumer);
+        BinaryPrimitives.WriteInt64LittleEndian(_batch.GetSpan(sizeof(long)), seenAtMs);
+        _batch.Advance(sizeof(long));
+    }
+
+    /// <summary>Begins the next batch.</summary>
+    internal void Clear() => _batch.ResetWrittenCount();
+
+    private static void ApplyToKey(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> tail, Func<uint, bool, uint> adoptClock)
+    {
+        var entry = database.Find(key);
+        if (!entry.Exists)
+            return;
+        entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & CountsUses) != 0);
+        var isExpanded = (tail[0] & IsExpanded) != 0;
+        switch (entry.Type)
+        {
+            case DataType.String when (StringForm)tail[1] is StringForm.Raw or StringForm.Text:
+                entry.Form = (StringForm)tail[1];
+                break;
+            case DataType.Hash when isExpanded && entry.IsCompact:
+                database.EditHash(entry).Expand();
+                break;
+            case DataType.Set when isExpanded && entry.IsIntset:
+                database.EditSet(entry).Expand();
+                break;
+            case DataType.ZSet when isExpanded && entry.IsCompact:
+                database.EditSortedSet(entry).Expand();
+                break;
+        }
+    }
+
+    private static void ApplyToConsumer(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> groupName, ReadOnlySpan<byte> name, long seenAtMs)
+    {
+        if (database.Find(key) is not { Exists: true, Type: DataType.Stream } entry)
+            return;
+        var stream = database.EditStream(entry);
+        if (stream.View.FindGroup(groupName) is { Exists: true } group && group.FindConsumer(name) is { Exists: true } consumer)
+            stream.Groups.Saw(group, consumer, seenAtMs);
+    }
+
+    private static bool TryTakeName(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)
+    {
+        name = default;
+        return TryTake(ref rest, sizeof(int), out var length) && TryTake(ref rest, BinaryPrimitives.ReadInt32LittleEndian(length), out name);
+    }
+
+    private static bool TryTake(scoped ref ReadOnlySpan<byte> rest, int length, out ReadOnlySpan<byte> taken)
+    {
+        taken = default;
+        if ((uint)length > (uint)rest.Length)
+            return false;
+        taken = rest[..length];
+        rest = rest[length..];
+        return true;
+    }
+
+    private void Begin(byte kind, ReadOnlySpan<byte> key)
+    {
+        if (_batch.WrittenCount == 0)
+            _batch.Write(Signature);
+        _batch.Write([kind]);
+        AddName(key);
+    }
+
+    private void AddName(ReadOnlySpan<byte> name)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(_batch.GetSpan(sizeof(int)), name.Length);
+        _batch.Advance(sizeof(int));
+        _batch.Write(name);
+    }
+}

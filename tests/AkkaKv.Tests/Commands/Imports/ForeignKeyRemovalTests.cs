@@ -1,0 +1,188 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Keyspace;
+using AkkaKv.Slots;
+using AkkaKv.Tests.Commands.Harness;
+using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+
+namespace AkkaKv.Tests.Commands.Imports;
+
+/// <summary>Keys of other shards' slots are deleted only on proof that their owner has them.</summary>
+public sealed class ForeignKeyRemovalTests
+{
+    private static readonly SlotMove Other = new("m3", "b", "a", [new SlotRange(16000, 16000)]);
+    private static readonly SlotMap Returning = Completed.Begin(new SlotMove("m2", "b", "a", Move.Slots))!;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_promoted_replica_keeps_the_keys_of_a_returning_slot(bool hasHeardOfTheMove)
+    {
+        using TestNode replica = NodeOf("a", First);
+        TestClient master = replica.Follow();
+        master.DoMany("SET", "hello", "old");
+        replica.Learn(Begun, Completed);
+        master.DoMany("UNLINK", "hello");
+        master.DoMany("SET", "hello", "new");
+        replica.Learn(hasHeardOfTheMove ? [Returning, Returning.Begin(Other)!] : []);
+        replica.Promote();
+        replica.Settle();
+
+        replica.Learn(Returning.Begin(Other)!.Complete("m2")!);
+        Assert.Equal("\"new\"", replica.Line("GET hello"));
+    }
+
+    [Fact]
+    public void Leftovers_stay_once_their_slot_is_returning_until_the_source_starts()
+    {
+        using TestNode node = NodeOf("a", First);
+        node.Line("SET hello 1");
+        node.Engine.Slots.KeepFilesAside = () => "not needed";
+        node.Learn(Begun, Completed, Returning);
+        node.Settle();
+        Assert.Equal(1, node.Store[0].Count);
+
+        Assert.StartsWith("(error) TRYAGAIN", node.Connect().Line("CLUSTER IMPORTSLOTS START m2"));
+        node.Settle();
+        node.StartImport("m2");
+    }
+
+    [Fact]
+    public void A_restarted_target_keeps_a_complete_import()
+    {
+        using TestNode target = Loaded("a", Returning, Returning.Begin(Other)!);
+        target.Learn(Returning.Begin(Other)!.Complete("m2")!);
+        Assert.Equal("\"1\"", target.Line("GET hello"));
+        Assert.Empty(target.Server.Warnings);
+    }
+
+    [Fact]
+    public void A_demoted_target_does_not_discard_what_its_successor_imports()
+    {
+        using TestNode target = NodeOf("b", First, Begun);
+        TestClient source = target.StartImport();
+        target.Follow().DoMany("SET", "hello", "1");
+        source.Disconnect();
+        target.Promote();
+        target.Settle();
+        Assert.Equal(1, target.Store[0].Count);
+    }
+
+    [Fact]
+    public void Neither_another_move_nor_a_late_start_discards_a_complete_import()
+    {
+        using TestNode target = NodeOf("b", First, Begun, Begun.Begin(new SlotMove("m2", "a", "b", [new SlotRange(1, 1)]))!);
+        TestClient earlier = target.Connect();
+        TestClient source = target.StartImport();
+        source.Line("SET hello 1");
+        source.Line("CLUSTER IMPORTSLOTS END m1");
+        Assert.StartsWith("(error) TRYAGAIN", target.Connect().Line("CLUSTER IMPORTSLOTS START m2"));
+        Assert.StartsWith("(error) ERR", earlier.Line("CLUSTER IMPORTSLOTS START m1"));
+        target.Settle();
+        Assert.Equal(1, target.Store[0].Count);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_promoted_replica_removes_what_a_move_that_it_saw_has_left_behind(string shard)
+    {
+        using TestNode replica = NodeOf(shard, First, Begun);
+        replica.Follow().DoMany("SET", "hello", "1");
+        replica.Learn(shard == "a" ? Completed : Begun.Cancel("m1")!);
+        replica.Promote();
+        replica.Settle();
+        Assert.Equal(0, replica.Store[0].Count);
+    }
+
+    [Fact]
+    public void Keys_of_other_slots_in_a_loaded_file_are_kept_hidden_and_reported()
+    {
+        using TestNode node = Loaded("a", Completed);
+        Assert.Equal(1, node.Store[0].Count);
+        Assert.Equal("(integer) 0", node.Line("DBSIZE"));
+        Assert.Equal("[]", node.Line("KEYS *"));
+        Assert.Equal("[\"0\", []]", node.Line("SCAN 0 COUNT 100"));
+        Assert.DoesNotContain("db0", node.Line("INFO keyspace"), StringComparison.Ordinal);
+        Assert.Contains("cluster_stray_keys:1", node.Line("INFO cluster"), StringComparison.Ordinal);
+        Assert.Contains("holds 1 keys of slots", Assert.Single(node.Server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_that_is_loaded_after_the_first_maps_is_treated_alike()
+    {
+        using TestNode node = NodeOf("a");
+        node.Server.Loading = new LoadingFacts(0, 0, 0);
+        node.Learn(First, Begun, Completed);
+        node.Settle();
+        node.Store[0].SetString("hello"u8, "1"u8, Database.NoExpiry);
+        node.Server.Loading = null;
+        node.Settle();
+        Assert.Equal(1, node.Store[0].Count);
+        Assert.Equal("(integer) 0", node.Line("DBSIZE"));
+        Assert.Single(node.Server.Warnings);
+    }
+
+    [Fact]
+    public void A_map_in_which_a_slot_has_moved_without_this_node_deletes_nothing()
+    {
+        using TestNode node = Loaded("a", First, Completed);
+        Assert.Equal(1, node.Store[0].Count);
+    }
+
+    [Fact]
+    public void An_older_map_deletes_no_import()
+    {
+        using TestNode target = NodeOf("b", First, Begun);
+        target.StartImport().Line("SET hello 1");
+        target.Learn(First);
+        target.Settle();
+        Assert.Equal(1, target.Store[0].Count);
+    }
+
+    [Fact]
+    public void A_move_that_is_cancelled_before_it_starts_deletes_no_stray_key()
+    {
+        using TestNode node = Loaded("b", First, Begun, Begun.Cancel("m1")!);
+        Assert.Equal(1, node.Store[0].Count);
+    }
+
+    [Theory]
+    [InlineData("CLUSTER IMPORTSLOTS START m1", "(error) TRYAGAIN")]
+    [InlineData("CLUSTER DELSTRAYKEYS", "(integer) 1")]
+    public void Stray_keys_are_removed_only_after_the_files_were_kept_aside(string request, string reply)
+    {
+        using TestNode node = Loaded("b", request.EndsWith("m1", StringComparison.Ordinal) ? Begun : First);
+        node.Engine.Slots.KeepFilesAside = () => "No space left on device";
+        Assert.EndsWith("No space left on device", node.Line(request));
+        node.Settle();
+        Assert.Equal(1, node.Store[0].Count);
+
+        node.Engine.Slots.KeepFilesAside = () => null;
+        Assert.StartsWith(reply, node.Line(request));
+        node.Settle();
+        Assert.Equal(["UNLINK hello"], node.Propagated);
+    }
+
+    [Fact]
+    public void The_keys_of_an_import_are_no_stray_keys()
+    {
+        using TestNode node = Loaded("b", Begun);
+        Assert.Equal("(integer) 0", node.Line("CLUSTER DELSTRAYKEYS"));
+        node.Settle();
+        Assert.Equal(1, node.Store[0].Count);
+    }
+
+    /// <summary>A master that started with the key hello in its file, and then heard these maps.</summary>
+    private static TestNode Loaded(string shard, params SlotMap[] maps)
+    {
+        TestNode node = NodeOf(shard);
+        node.Store[0].SetString("hello"u8, "1"u8, Database.NoExpiry);
+        foreach (SlotMap map in maps)
+        {
+            node.Learn(map);
+            node.Settle();
+        }
+
+        return node;
+    }
+}
