@@ -38,7 +38,7 @@ public sealed class ImportExpiryTests
     {
         using TestNode target = NodeOf("b", First, Begun);
         target.Line("RPUSH foo a");
-        string payload = System.Text.Encoding.Latin1.GetString(target.Do("DUMP", "foo").Bytes.Span);
+        string payload = System.Text.Encoding.Latin1.GetString(target.Do("DUMP", "foo").Bytes);
         TestClient source = target.StartImport();
         source.Line("SET {hello}1 v PXAT 5");
         source.Do("RESTORE", "{hello}2", "5", payload, "REPLACE", "ABSTTL");
@@ -157,14 +157,12 @@ public sealed class ImportExpiryTests
         source.Learn(Begun);
         source.Engine.Slots.Hold(true, 0);
         TestNode[] nodes = [source, target];
-        Array.ForEach(nodes, Settle);
+        Array.ForEach(nodes, node => node.Settle());
         source.Line("SCAN 0 COUNT 100");
 
         Array.ForEach(nodes, node => node.Learn(completes ? Completed : Begun.Cancel("m1")!));
         source.Engine.Slots.SetOwnMove(null, 0);
-        Array.ForEach(nodes, Settle);
+        Array.ForEach(nodes, node => node.Settle());
         Assert.Contains(":expired", Assert.Single(listeners.SelectMany(listener => listener.ReceivedText())), StringComparison.Ordinal);
     }
-
-    private static void Settle(TestNode node) => node.Settle();
 }

@@ -27,7 +27,7 @@ public sealed class MovedKeyTests : IDisposable
     {
         SetPolicy(policy);
         WriteEveryKind();
-        string[] keys = [.. _source.Do("KEYS", "*").Items.Select(key => key.Text!)];
+        string[] keys = [.. _source.Do("KEYS", "*").Items.Select(key => key.Text)];
         for (int i = 0; i < keys.Length; i++)
         {
             _source.NowMs += 1000;
