@@ -73,7 +73,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
             if (!Directory.Exists(DirectoryPath))
                 return;
             foreach (var path in Directory.EnumerateFiles(DirectoryPath).Where(path => Names.IsLeftover(Path.GetFileName(path))).ToList())
-                TryDelete(path);
+                DurableFiles.TryDelete(path);
         }
     }
 
@@ -116,7 +116,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     }
 
     /// <summary>The base that the file of <see cref="BeginFresh"/> was to follow does not come.</summary>
-    public void DropFresh() => TryDelete(PathOf(Names.TemporaryIncrement));
+    public void DropFresh() => DurableFiles.TryDelete(PathOf(Names.TemporaryIncrement));
 
     /// <summary>The file for the next base. When it is committed, <see cref="Complete"/> has been called.</summary>
     public RdbFile NextBase(RewriteKind kind) => new(
@@ -213,7 +213,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
         var temporary = PathOf(Names.TemporaryManifest);
         using (var file = AofFile.Create(temporary))
         {
-            file.Write(System.Text.Encoding.UTF8.GetBytes(next.ToText()));
+            file.Write(next.ToBytes());
             file.Force();
         }
 
@@ -229,10 +229,10 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     {
         try
         {
-            if (File.Exists(ManifestPath) && File.ReadAllText(ManifestPath) == failed.ToText())
+            if (File.Exists(ManifestPath) && File.ReadAllBytes(ManifestPath).AsSpan().SequenceEqual(failed.ToBytes()))
                 PutBack();
             foreach (var file in failed.Loaded.Except(_manifest.Loaded))
-                TryDelete(PathOf(file.Name));
+                DurableFiles.TryDelete(PathOf(file.Name));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -253,7 +253,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
         if (_manifest.History.Count == 0)
             return;
         foreach (var file in _manifest.History)
-            TryDelete(PathOf(file.Name));
+            DurableFiles.TryDelete(PathOf(file.Name));
         try
         {
             Persist(_manifest.WithoutHistory());
@@ -267,19 +267,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     /// <summary>A new file: not the contents of one of that name, which a writer that has not ended yet may still have open.</summary>
     private static AofFile CreateAnew(string path)
     {
-        TryDelete(path);
+        DurableFiles.TryDelete(path);
         return AofFile.Create(path);
-    }
-
-    private static void TryDelete(string path)
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It is of no use, and in nobody's way.
-        }
     }
 }

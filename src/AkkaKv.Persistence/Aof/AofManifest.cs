@@ -78,6 +78,7 @@ public sealed record AofManifest
     {
         if (text.IsEmpty)
             throw new AofFormatException("the manifest is empty");
+        Verify(text);
         AofFileInfo? found = null;
         List<AofFileInfo> increments = [], history = [];
         for (var number = 1; !text.IsEmpty; number++)
@@ -125,6 +126,26 @@ public sealed record AofManifest
         foreach (var file in (IEnumerable<AofFileInfo>)[.. Base is null ? [] : (AofFileInfo[])[Base], .. History, .. Increments])
             text.Append(CultureInfo.InvariantCulture, $"file {ManifestWords.Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
         return text.ToString();
+    }
+
+    /// <summary>The bytes of the file: a checksum line, then the text. One flipped bit would otherwise turn an increment (i) into history (h), which is deleted.</summary>
+    public byte[] ToBytes()
+    {
+        var text = Encoding.UTF8.GetBytes(ToText());
+        Span<byte> line = stackalloc byte[AofChecksum.LineLengthMax];
+        return [.. line[..default(AofChecksum).With(text).Write(line, offset: 0)], .. text];
+    }
+
+    private static void Verify(ReadOnlySpan<byte> text)
+    {
+        if (!AofChecksum.Begins(text))
+            return;
+        var start = text.IndexOf((byte)'\n') + 1;
+        if (!AofChecksum.TryRead(text[..start], offset: 0, out var expected) || expected.Length > text.Length - start
+            || default(AofChecksum).With(text.Slice(start, (int)expected.Length)) != expected)
+        {
+            throw new AofFormatException("wrong checksum of the manifest; if it was edited on purpose, remove its first line");
+        }
     }
 
     private AofManifest WithBase(AofFileNames names, IReadOnlyList<AofFileInfo> kept)

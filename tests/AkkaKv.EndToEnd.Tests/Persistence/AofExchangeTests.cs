@@ -7,7 +7,7 @@ public sealed class AofExchangeTests
 {
     private static readonly string[] On = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
 
-    [RequiresProgram("redis-server")]
+    [RequiresProgram("redis-server", "redis-check-aof")]
     public async Task Both_ways_with_the_same_digest()
     {
         using var node = await DataNode.StartAsync(On);
@@ -17,6 +17,8 @@ public sealed class AofExchangeTests
         Assert.Equal("ok", await AofFolder.RewrittenAsync(node.Port));
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 8);
         var digest = await EndAsync(node);
+        var (code, verdict) = await TestProcess.RunAsync("redis-check-aof", node.AofPath("appendonly.aof.manifest"));
+        Assert.True(code == 0 && verdict.Contains("All AOF files and manifest are valid", StringComparison.Ordinal), verdict);
 
         using (var redis = await RedisAsync(node.Folder, "--aof-use-rdb-preamble", "no"))
         {

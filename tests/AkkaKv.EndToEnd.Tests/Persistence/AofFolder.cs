@@ -13,7 +13,7 @@ internal static class AofFolder
 
     /// <summary>The names of the files that the manifest names, and its own.</summary>
     public static string[] NamedAofFiles(this DataNode node) =>
-        [.. File.ReadLines(node.AofPath("appendonly.aof.manifest")).Select(line => line.Split(' ')[1]).Append("appendonly.aof.manifest").Order(StringComparer.Ordinal)];
+        [.. File.ReadLines(node.AofPath("appendonly.aof.manifest")).Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')[1]).Append("appendonly.aof.manifest").Order(StringComparer.Ordinal)];
 
     /// <summary>Kills it without warning and starts it again.</summary>
     public static async Task KillAndRestartAsync(this DataNode node)

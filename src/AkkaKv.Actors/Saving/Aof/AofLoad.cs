@@ -84,7 +84,7 @@ internal sealed class AofLoad(
 
             if (directory.Manifest.IsEmpty)
                 return LoadWithoutFiles(cancellation);
-            using (var replay = new AofReplay(store, replaySettings) { Progressed = bytes => Interlocked.Add(ref _loadedBytes, bytes) })
+            using (var replay = new AofReplay(store, replaySettings) { VerifiesChecksums = settings.Checksum, Progressed = bytes => Interlocked.Add(ref _loadedBytes, bytes) })
             {
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
@@ -167,15 +167,20 @@ internal sealed class AofLoad(
         using var handle = File.OpenHandle(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var size = RandomAccess.GetLength(handle);
         Span<byte> magic = stackalloc byte[8];
-        var from = RdbReader.IsBegunBy(magic[..RandomAccess.Read(handle, magic, 0)]) ? LoadRdb(replay, handle, cancellation) : 0;
+        var isRdb = RdbReader.IsBegunBy(magic[..RandomAccess.Read(handle, magic, 0)]);
+
+        // Empty or zeroed, it would pass for a file without commands.
+        if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
+            throw new AofFormatException("the base does not begin like an RDB file");
+        var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
         var end = replay.Run(handle, from, size, cancellation);
         if (end == size)
             return;
         if (!isLast)
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
         if (!settings.LoadTruncated)
-            throw new AofFormatException($"the file ends inside a command, or inside a transaction, that begins at offset {end}; with aof-load-truncated = on it is cut off there");
-        log.Warning("{0} ends inside a command, or inside a transaction: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
+            throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
+        log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
         RandomAccess.SetLength(handle, end);
         DurableFiles.Force(handle);
     }

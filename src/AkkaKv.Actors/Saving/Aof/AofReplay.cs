@@ -25,6 +25,7 @@ internal sealed class AofReplay : IDisposable
     private byte[] _buffer = new byte[ChunkSize];
     private AofPlace? _place;
     private bool _hasRest;
+    private AofFileReader _file = null!;
 
     /// <param name="store">Where to.</param>
     /// <param name="settings">Settings of its own.</param>
@@ -37,6 +38,9 @@ internal sealed class AofReplay : IDisposable
 
     /// <summary>Called with every progress: how many bytes more are done.</summary>
     public Action<long>? Progressed { get; set; }
+
+    /// <summary>Whether a wrong checksum is an error.</summary>
+    public bool VerifiesChecksums { get; init; } = true;
 
     /// <summary>Where the data stand; null: nobody noted it behind the last command.</summary>
     public AofPlace? Place => _hasRest ? null : _place;
@@ -55,7 +59,7 @@ internal sealed class AofReplay : IDisposable
     /// <param name="from">Where its commands begin.</param>
     /// <param name="size">Where it ends.</param>
     /// <param name="cancellation">Nobody wants the data any more.</param>
-    /// <returns>Up to where it is whole: <paramref name="size"/>, or less if an interrupted write or an open transaction follows.</returns>
+    /// <returns>Up to where it is whole: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. Nothing of a block that is cut short is executed.</returns>
     /// <exception cref="AofFormatException">It is damaged; the message says where. What stands before that has been executed.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
@@ -64,6 +68,8 @@ internal sealed class AofReplay : IDisposable
         _session = _engine.Connect(_host, "", "", NowMs);
         _session.Kind = SessionKind.Master;
         _session.IsAuthenticated = true;
+        _file = new AofFileReader(handle, from, size);
+        size = _file.End;
         var wholeUntil = from;
         var (bufferAt, length) = (from, 0);
         while (true)
@@ -72,16 +78,18 @@ internal sealed class AofReplay : IDisposable
             var read = RandomAccess.Read(handle, _buffer.AsSpan(length, (int)Math.Min(_buffer.Length - length, size - bufferAt - length)), bufferAt + length);
             length += read;
             var isEnd = read == 0 || bufferAt + length >= size;
-            var done = Consume(_buffer.AsSpan(0, length), bufferAt, ref wholeUntil, out var needed);
+            var done = Consume(_buffer.AsSpan(0, length), bufferAt, ref wholeUntil, out var needed, out var isTorn);
             Progressed?.Invoke(done);
+            if (isTorn)
+                return End(bufferAt + done, wholeUntil);
             if (isEnd)
-                return End(handle, bufferAt + done, size, wholeUntil);
+                return EndAtIncomplete(handle, bufferAt + done, size, wholeUntil);
             _buffer.AsSpan(done, length - done).CopyTo(_buffer);
             (bufferAt, length) = (bufferAt + done, length - done);
 
             // What a length asks for is given only if the file has as much.
             if (needed > size - bufferAt)
-                return End(handle, bufferAt, size, wholeUntil);
+                return EndAtIncomplete(handle, bufferAt, size, wholeUntil);
             if (needed > _buffer.Length)
                 Array.Resize(ref _buffer, checked((int)Math.Max(needed, Math.Min(Array.MaxLength, _buffer.Length * 2L))));
         }
@@ -93,10 +101,10 @@ internal sealed class AofReplay : IDisposable
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     /// <summary>Executes what is whole; returns how many bytes that is.</summary>
-    private int Consume(Span<byte> bytes, long bufferAt, ref long wholeUntil, out long needed)
+    private int Consume(Span<byte> bytes, long bufferAt, ref long wholeUntil, out long needed, out bool isTorn)
     {
         var (start, position) = (0, 0);
-        needed = 1;
+        (needed, isTorn) = (1, false);
         while (position < bytes.Length)
         {
             var item = ScanAt(bytes[position..], bufferAt + position, out var length);
@@ -106,19 +114,39 @@ internal sealed class AofReplay : IDisposable
                 break;
             }
 
-            if (item == AofItem.Annotation)
-                Execute(start, position, bufferAt, ref wholeUntil);
-            if (item == AofItem.Annotation && AofPlace.TryRead(bytes.Slice(position, (int)length), _place, out var place))
+            if (item == AofItem.Command)
+            {
+                position += (int)length;
+                continue;
+            }
+
+            isTorn = BeginsTornBlock(bytes[position..], (int)length, bufferAt + position);
+            if (isTorn)
+                break;
+            Execute(start, position, bufferAt, ref wholeUntil);
+            if (_session.Transaction is null && AofPlace.TryRead(bytes.Slice(position, (int)length), _place, out var place))
                 (_place, _hasRest) = (place, false);
-            position += (int)length;
-            if (item == AofItem.Annotation)
-                start = position;
+            start = position += (int)length;
         }
 
         Execute(start, position, bufferAt, ref wholeUntil);
         if (_session.Transaction is null)
             wholeUntil = bufferAt + position;
         return position;
+    }
+
+    /// <summary>If an annotation is a checksum line, verifies its block before anything of that is executed. True: the file ends inside the block.</summary>
+    private bool BeginsTornBlock(ReadOnlySpan<byte> bytes, int lineLength, long offset)
+    {
+        if (!AofChecksum.Begins(bytes))
+            return false;
+        if (!AofChecksum.TryRead(bytes[..lineLength], offset, out var expected))
+            return VerifiesChecksums ? throw At(offset, "a checksum line is damaged, or bytes before it were added or removed,") : false;
+        if (expected.Length > _file.End - offset - lineLength)
+            return true;
+        if (VerifiesChecksums && _file.Sum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
+            throw At(offset, "wrong checksum of the commands");
+        return false;
     }
 
     private static AofItem ScanAt(ReadOnlySpan<byte> bytes, long offset, out long length)
@@ -129,13 +157,6 @@ internal sealed class AofReplay : IDisposable
         }
         catch (AofFormatException e)
         {
-            // A file system that lost power may have made a file longer before it had what belongs there.
-            if (!bytes.ContainsAnyExcept((byte)0))
-            {
-                length = long.MaxValue;
-                return AofItem.Incomplete;
-            }
-
             throw At(offset, e.Message);
         }
     }
@@ -144,7 +165,6 @@ internal sealed class AofReplay : IDisposable
     {
         if (start == end)
             return;
-        _hasRest = true;
         _batch.Clear();
         var status = new RequestParser { BulkLengthMax = long.MaxValue }.Parse(_buffer, start, end, _batch, out var consumed);
         if (status != ParseStatus.Ok || consumed != end)
@@ -162,13 +182,16 @@ internal sealed class AofReplay : IDisposable
                 throw At(offset, $"the command '{Encoding.Latin1.GetString(request[0])}' cannot be replayed");
             if (_session.Reply.ErrorCount != errors)
                 FailedCount++;
+
+            // Neither SELECT nor a transaction that is still open has changed the data.
+            _hasRest = _hasRest || (_session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
             offset += request.Raw.Length;
         }
 
         _session.Output.Clear();
     }
 
-    private long End(SafeFileHandle handle, long at, long size, long wholeUntil)
+    private long EndAtIncomplete(SafeFileHandle handle, long at, long size, long wholeUntil)
     {
         if (at < size)
         {
@@ -179,6 +202,11 @@ internal sealed class AofReplay : IDisposable
                 throw At(at, "a length is damaged: other commands stand where its argument should be");
         }
 
+        return End(at, wholeUntil);
+    }
+
+    private long End(long at, long wholeUntil)
+    {
         _session.IsAuthenticated = false;
         var isOpen = _session.Transaction is not null;
         _engine.Disconnect(_session);

@@ -20,6 +20,8 @@ internal sealed class AofStream
     private bool _isInsideCommand;
     private AofPlace? _place;
     private long _notedAt;
+    private int _doubtsAtSwitch;
+    private int _doubtsSettled;
 
     /// <param name="file">Where it goes.</param>
     /// <param name="policy"><c>appendfsync</c>.</param>
@@ -45,6 +47,12 @@ internal sealed class AofStream
 
     /// <summary>Up to where who wrote may be answered.</summary>
     public long AnswerableOffset => IsAlways ? _writer.Forced : _writer.Written;
+
+    /// <summary>Whether an fsync has failed over bytes that could not be written again. A later fsync says nothing about them; only a rewrite does.</summary>
+    public bool IsDoubtful => _writer.Doubts != _doubtsSettled;
+
+    /// <summary>Up to where the stream is known to survive a loss of power.</summary>
+    public long DurableOffset => _writer.Forced is var forced && !IsDoubtful ? forced : 0;
 
     /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
@@ -76,8 +84,13 @@ internal sealed class AofStream
         _queue.Append(bytes);
     }
 
-    /// <summary>A command has been appended whole.</summary>
-    public void EndOfCommand() => _isInsideCommand = false;
+    /// <summary>A command, or a transaction, has been appended whole.</summary>
+    public void EndOfCommand()
+    {
+        _isInsideCommand = false;
+        if (_notedAt == 0)
+            _writer.Release(_queue.EndOffset);
+    }
 
     /// <summary>Notes where the data stand behind what was appended. The file gets nothing more of the stream before the next note, so that it always ends with one.</summary>
     public void Note(in AofPlace place)
@@ -106,8 +119,12 @@ internal sealed class AofStream
     {
         _annotatedSecond = 0;
         _place = null;
+        _doubtsAtSwitch = _writer.Doubts;
         _writer.Add(new AofOrder.Switch(EndOffset, open, done));
     }
+
+    /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>
+    public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
     /// <summary>Nothing more comes.</summary>
     public void End() => _writer.Add(new AofOrder.End(EndOffset));

@@ -15,7 +15,7 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// It has a thread of its own, so the keyspace never waits for the disk. Giving the system a few bytes takes no longer than waking that thread, so the keyspace's thread does it where
 /// the file is free (<see cref="TryWriteHere"/>). <see cref="_work"/> is held by whoever is at the file and its cursors: by the own thread whenever it is awake.
 ///
-/// Offsets count the bytes of the stream. With <c>always</c> what was written is kept until it was forced: after a failure to force nobody knows what of it the disk has, so it is cut off and
+/// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c> what was written is kept until it was forced: after a failure to force nobody knows what of it the disk has, so it is cut off and
 /// written again.
 /// </remarks>
 internal sealed class AofWriter
@@ -39,6 +39,7 @@ internal sealed class AofWriter
     private readonly BackgroundForce _background;
     private readonly ReplicationCursor _next;
     private readonly ReplicationCursor _unforced;
+    private readonly AofBlockWriter _blocks;
     private readonly AofPacing _pacing = new();
     private readonly Queue<AofOrder> _orders = [];
     private readonly Lock _gate = new();
@@ -46,7 +47,7 @@ internal sealed class AofWriter
     private readonly Action _changed;
     private IAofFile _file;
     private long _forcedLength;
-    private long _released = long.MaxValue;
+    private long _released;
     private long _written;
     private long _forced;
     private long _urgentUntil;
@@ -55,6 +56,8 @@ internal sealed class AofWriter
     private int _state;
     private int _isAwaited;
     private int _failures;
+    private int _doubts;
+    private bool _isForceFailing;
     private long _writeNanosecondsMax;
     private long _forceNanosecondsMax;
     private string? _error;
@@ -70,12 +73,13 @@ internal sealed class AofWriter
     {
         _next = stream.OpenCursor(stream.EndOffset, lagMax: 0);
         _unforced = stream.OpenCursor(stream.EndOffset, lagMax: 0);
+        _blocks = new AofBlockWriter(stream.OpenCursor(stream.EndOffset, lagMax: 0));
         (_written, _forced) = (stream.EndOffset, stream.EndOffset);
         (_file, _forcedLength, _policy, _changed) = (file, file.Length, (int)policy, changed);
         _background = new BackgroundForce(() => _arrived.Set());
     }
 
-    /// <summary>From now on the file gets the stream only as far as it was released.</summary>
+    /// <summary>The file may get the stream up to this offset, which is between two commands and outside a transaction.</summary>
     public void Release(long offset) => Volatile.Write(ref _released, offset);
 
     /// <summary>Up to where the operating system has the stream.</summary>
@@ -97,9 +101,9 @@ internal sealed class AofWriter
     public bool IsAtDisk => BusySinceMs != 0 || _background.IsRunning;
 
     /// <summary>
-    /// Whether forcing has failed where nothing could be written again: what the disk has of the file is not known, and only a rewrite makes sure.
+    /// How often forcing has failed where nothing could be written again: what the disk has of the file is not known, and only a rewrite makes sure.
     /// </summary>
-    public bool IsDoubtful { get; private set; }
+    public int Doubts => Volatile.Read(ref _doubts);
 
     /// <summary><c>appendfsync</c>.</summary>
     public FsyncPolicy Policy
@@ -243,7 +247,7 @@ internal sealed class AofWriter
     public (long Write, long Force) TakeLongest() =>
         (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _forceNanosecondsMax, 0));
 
-    private long CountReleased() => Math.Min(_next.CountUnread(), Math.Max(0, Volatile.Read(ref _released) - _next.Offset));
+    private long CountReleased() => Math.Max(0, Volatile.Read(ref _released) - _next.Offset);
 
     private bool ForcesAtOnce => _pacing is { Policy: FsyncPolicy.Always, IsForcingSuspended: false };
 
@@ -256,11 +260,14 @@ internal sealed class AofWriter
         {
             EndBackgroundForce();
             var now = Environment.TickCount64;
+
+            // Counted before the orders are looked at: what was released after an order belongs in the next file.
+            var released = CountReleased();
             var order = FirstOrder();
             (_pacing.Policy, _pacing.IsForcingSuspended) = (Policy, IsForcingSuspended);
             (_pacing.IsAwaited, _pacing.IsForcing) = (Volatile.Read(ref _isAwaited) == 1, _background.IsRunning);
-            var waiting = order is null ? CountReleased() : order.Offset - _written;
-            var isUrgent = order is not null || Interlocked.Read(ref _urgentUntil) > _forced;
+            var waiting = order is null ? released : order.Offset - _written;
+            var isUrgent = order is not null || _isForceFailing || Interlocked.Read(ref _urgentUntil) > _forced;
             var step = _pacing.Next(now, waiting, _written > _forced, isUrgent, out var waitMs);
             switch (step)
             {
@@ -307,7 +314,8 @@ internal sealed class AofWriter
         if (forced.Failure is { } failure)
         {
             // What was to be forced is not in memory any more.
-            IsDoubtful = true;
+            Interlocked.Increment(ref _doubts);
+            _isForceFailing = true;
             Failed(failure);
             return;
         }
@@ -327,7 +335,9 @@ internal sealed class AofWriter
                 WriteSome(waiting);
             else
                 Force();
-            var hadError = Interlocked.Exchange(ref _error, null) is not null;
+
+            // The system takes writes into its cache even while the disk fails.
+            var hadError = !_isForceFailing && Interlocked.Exchange(ref _error, null) is not null;
             Tell(isNews: hadError, isProgress: step == AofStep.Force || !ForcesAtOnce);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -358,19 +368,8 @@ internal sealed class AofWriter
     private void WriteSome(long waiting)
     {
         var start = Stopwatch.GetTimestamp();
-        for (var left = waiting; left > 0;)
-        {
-            var bytes = _next.Peek();
-            if (bytes.Length > left)
-                bytes = bytes[..(int)left];
-            if (bytes.IsEmpty)
-                break;
-            _file.Write(bytes.Span);
-            _next.Advance(bytes.Length);
-            left -= bytes.Length;
-            Volatile.Write(ref _written, _next.Offset);
-        }
-
+        _blocks.Write(_file, _next, waiting);
+        Volatile.Write(ref _written, _next.Offset);
         if (!ForcesAtOnce)
             _unforced.GoTo(_next);
         Remember(ref _writeNanosecondsMax, start);
@@ -386,10 +385,12 @@ internal sealed class AofWriter
         }
         catch (IOException)
         {
+            _isForceFailing = true;
             WriteAgain();
             throw;
         }
 
+        _isForceFailing = false;
         _unforced.GoTo(_next);
         _forcedLength = _file.Length;
         Volatile.Write(ref _forced, _written);
@@ -402,11 +403,11 @@ internal sealed class AofWriter
     {
         if (_unforced.Offset != _forced)
         {
-            IsDoubtful = true;
+            Interlocked.Increment(ref _doubts);
             return;
         }
 
-        _file.Truncate(_forcedLength);
+        _blocks.TakeBack(_file, _forcedLength);
         _next.GoTo(_unforced);
         Volatile.Write(ref _written, _forced);
     }

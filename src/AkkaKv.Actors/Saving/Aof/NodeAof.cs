@@ -37,7 +37,6 @@ internal sealed class NodeAof
     private bool _hasTimestamps;
     private string? _shownError;
     private string? _errorOfTurn;
-    private bool _doubtSeen;
     private bool _isStalled;
     private long _delays;
     private long _otherFilesSize;
@@ -230,7 +229,7 @@ internal sealed class NodeAof
             // Whoever waits must be told of what the writer does after this look at where it is.
             if (AwaitsFsync())
                 stream.Writer.Await();
-            _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.Writer.Forced);
+            _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
         }
 
         if (!_atRoundEnd.Takes(stream))
@@ -312,7 +311,7 @@ internal sealed class NodeAof
         CurrentRewriteKeysTotal = _rewrite.KeysTotal,
         IsComplete = _state == AofState.On,
         EndOffset = _stream?.EndOffset ?? 0,
-        FsyncedOffset = _state == AofState.On && _stream is { } forced ? forced.Writer.Forced : 0,
+        FsyncedOffset = _state == AofState.On && _stream is { } forced ? forced.DurableOffset : 0,
     };
 
     private long CurrentSize => _otherFilesSize + (_stream?.Writer.FileLength ?? 0);
@@ -375,6 +374,9 @@ internal sealed class NodeAof
             return false;
         }
 
+        // The increment that ends here must end with a place, too.
+        if (kind == RewriteKind.Continued && Place() is { } place)
+            _stream!.Note(place);
         if (!_rewrite.TryBegin(kind, _stream))
         {
             fresh?.Dispose();
@@ -398,7 +400,6 @@ internal sealed class NodeAof
         _stream = new AofStream(file, _policy, _progress.Tell) { HasTimestamps = _hasTimestamps };
         _engine.Propagation.ForgetSelectedDatabase();
         _shownError = null;
-        _doubtSeen = false;
         if (_state == AofState.On)
             Commits.Use(_stream);
     }
@@ -421,6 +422,8 @@ internal sealed class NodeAof
             _engine.FsyncProgressed(_engine.Server.UnixTimeMicroseconds / 1000);
         }
 
+        if (succeeded && kind == RewriteKind.Continued)
+            _stream?.Rewritten();
         if (!succeeded && kind == RewriteKind.Fresh)
         {
             // What follows a base that is not there is of no use; the next try begins a file of its own.
@@ -466,9 +469,8 @@ internal sealed class NodeAof
         }
 
         _isStalled = isStalled;
-        if (error is null && stream.Writer.IsDoubtful && !_doubtSeen)
+        if (error is null && stream.IsDoubtful && !_schedule.IsScheduled && !_rewrite.IsRunning)
         {
-            _doubtSeen = true;
             _schedule.IsScheduled = true;
             _log.Warning("The disk failed to take a part of the AOF file that was already acknowledged: the file is rewritten");
         }

@@ -113,5 +113,22 @@ public sealed class AofManifestTests
         Assert.InRange(refused, 1000, 19_000);
     }
 
+    [Fact]
+    public void Every_flipped_bit_and_every_truncation_of_a_manifest_is_detected_or_changes_nothing()
+    {
+        var manifest = AofManifest.Empty.WithBaseAndIncrement(Names).WithIncrement(Names).WithIncrement(Names);
+        var bytes = manifest.ToBytes();
+        Assert.Equal(manifest.ToText(), AofManifest.Parse(bytes).ToText());
+        for (var length = 0; length < bytes.Length; length++)
+            Assert.Throws<AofFormatException>(() => AofManifest.Parse(bytes.AsSpan(0, length)));
+        for (var bit = 0; bit < bytes.Length * 8; bit++)
+        {
+            byte[] damaged = [.. bytes];
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            if (Record.Exception(() => AofManifest.Parse(damaged)) is not AofFormatException)
+                Assert.Equal(manifest.ToText(), AofManifest.Parse(damaged).ToText());
+        }
+    }
+
     private static AofManifest Parse(string text) => AofManifest.Parse(Encoding.UTF8.GetBytes(text));
 }

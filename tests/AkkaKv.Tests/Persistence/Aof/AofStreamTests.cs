@@ -19,7 +19,7 @@ public sealed class AofStreamTests
         Write(stream, "one");
         Until(() => stream.Writer.Forced == 3);
         Assert.False(stream.HoldsReplies(isAfterWrite: false));
-        Assert.Equal("one", Encoding.ASCII.GetString(_file.OnDisk));
+        Assert.Equal("one", Commands(_file.OnDisk));
         stream.End();
         Until(() => _file.IsDisposed);
     }
@@ -38,7 +38,7 @@ public sealed class AofStreamTests
             stream.Writer.TryWriteHere();
             return !stream.HoldsReplies(isAfterWrite: true);
         });
-        Assert.Equal(3, _file.Length);
+        Assert.Equal("one", Commands(_file.Written));
         stream.EndTurn();
         stream.End();
     }
@@ -57,7 +57,7 @@ public sealed class AofStreamTests
         Assert.Equal(0, stream.Writer.Forced);
         _file.CanForce.Set();
         Until(() => stream.Writer.Forced == 6);
-        Assert.Equal("onetwo", Encoding.ASCII.GetString(_file.OnDisk));
+        Assert.Equal("onetwo", Commands(_file.OnDisk));
         stream.End();
         Until(() => _file.IsDisposed);
     }
@@ -87,7 +87,7 @@ public sealed class AofStreamTests
         Assert.Equal("No space left on device", stream.Writer.Flush(6, TimeSpan.FromSeconds(10)));
         _file.WriteFailure = null;
         Until(() => stream.Writer is { Error: null, Forced: 6 });
-        Assert.Equal("onetwo", Encoding.ASCII.GetString(_file.OnDisk));
+        Assert.Equal("onetwo", Commands(_file.OnDisk));
         stream.End();
     }
 
@@ -103,8 +103,8 @@ public sealed class AofStreamTests
         Assert.Equal(3, stream.Writer.Forced);
         _file.ForceFailure = null;
         Until(() => stream.Writer is { Error: null, Forced: 6 });
-        Assert.Equal("onetwo", Encoding.ASCII.GetString(_file.OnDisk));
-        Assert.False(stream.Writer.IsDoubtful);
+        Assert.Equal("onetwo", Commands(_file.OnDisk));
+        Assert.False(stream.IsDoubtful);
         stream.End();
     }
 
@@ -114,9 +114,80 @@ public sealed class AofStreamTests
         var stream = Open(FsyncPolicy.EverySecond);
         _file.ForceFailure = "Input/output error";
         Write(stream, "one");
-        Until(() => stream.Writer is { Error: not null, IsDoubtful: true });
+        Until(() => stream is { Writer.Error: not null, IsDoubtful: true });
         _file.ForceFailure = null;
-        Until(() => stream.Writer.Error is null);
+        Until(() => stream.Writer is { Error: null, Forced: 3 });
+        Assert.Equal(0, stream.DurableOffset);
+
+        var next = new FailingFile();
+        stream.SwitchTo(() => next, _ => { });
+        stream.Rewritten();
+        Assert.Equal(3, stream.DurableOffset);
+        next.ForceFailure = "Input/output error";
+        Write(stream, "two");
+        Until(() => stream.IsDoubtful);
+        next.ForceFailure = null;
+        stream.End();
+    }
+
+    [Fact]
+    public void A_write_that_succeeds_does_not_end_the_error_of_a_failing_fsync()
+    {
+        var stream = Open(FsyncPolicy.Always);
+        _file.ForceFailure = "Input/output error";
+        Write(stream, "one");
+        Until(() => _file.FailedForces >= 3);
+        Assert.Equal(1, Volatile.Read(ref _told));
+        _file.ForceFailure = null;
+        Until(() => stream.Writer is { Error: null, Forced: 3 });
+        stream.End();
+    }
+
+    [Fact]
+    public void What_a_failed_fsync_has_lost_is_written_again_even_if_the_file_cannot_be_cut_at_first()
+    {
+        var stream = Open(FsyncPolicy.Always);
+        (_file.ForceFailure, _file.TruncateFailure) = ("Input/output error", "Read-only file system");
+        Write(stream, "one");
+        Until(() => stream.Writer.Error is not null);
+        _file.ForceFailure = null;
+        Until(() => stream.Writer.Error == "Read-only file system");
+        Assert.Equal(0, stream.Writer.Forced);
+        _file.TruncateFailure = null;
+        Until(() => stream.Writer.Forced == 3);
+        Assert.Equal("one", Commands(_file.OnDisk));
+        stream.End();
+    }
+
+    [Fact]
+    public void A_long_block_that_finds_the_disk_full_halfway_leaves_nothing_and_is_written_whole_later()
+    {
+        var stream = Open(FsyncPolicy.Always);
+        var command = string.Concat(Enumerable.Range(0, 60_000));
+        _file.Capacity = command.Length / 2;
+        Write(stream, command);
+        Until(() => stream.Writer.Error is not null && _file.Length == 0);
+        _file.Capacity = int.MaxValue;
+        Until(() => stream.Writer.Forced == command.Length);
+        Assert.Equal(command, Commands(_file.OnDisk));
+        stream.End();
+    }
+
+    [Fact]
+    public void Half_a_command_is_not_written_and_with_places_nothing_after_the_last_one()
+    {
+        var stream = Open(FsyncPolicy.No);
+        Write(stream, "one");
+        stream.Append("tw"u8, 0);
+        Assert.Null(stream.Writer.Flush(3, TimeSpan.FromSeconds(10)));
+        Assert.Equal("one", Commands(_file.Written));
+        stream.Append("o"u8, 0);
+        stream.EndOfCommand();
+        stream.Note(new AofPlace("id", 7, 0));
+        var noted = stream.EndOffset;
+        Write(stream, "three");
+        Assert.Null(stream.Writer.Flush(noted, TimeSpan.FromSeconds(10)));
+        Assert.Equal("onetwo#PLACE:7:0:id\r\n", Commands(_file.Written));
         stream.End();
     }
 
@@ -133,9 +204,9 @@ public sealed class AofStreamTests
         stream.SwitchTo(() => next, error => problem = error);
         Write(stream, "three");
         Until(() => problem is null && stream.Writer.Written == 11);
-        Assert.Equal("onetwo", Encoding.ASCII.GetString(_file.OnDisk));
+        Assert.Equal("onetwo", Commands(_file.OnDisk));
         Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(10)));
-        Assert.Equal("three", Encoding.ASCII.GetString(next.OnDisk));
+        Assert.Equal("three", Commands(next.OnDisk));
         Assert.True(_file.IsDisposed);
         stream.End();
     }
@@ -154,7 +225,7 @@ public sealed class AofStreamTests
         stream.EndOfCommand();
         stream.EndTurn();
         Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(10)));
-        Assert.Equal("#TS:5\r\nabc#TS:6\r\nd", Encoding.ASCII.GetString(_file.OnDisk));
+        Assert.Equal("#TS:5\r\nabc#TS:6\r\nd", Commands(_file.OnDisk));
         stream.End();
     }
 
@@ -165,6 +236,7 @@ public sealed class AofStreamTests
         var command = new byte[100];
         for (var round = 0; round < 20_000; round++)
             stream.Append(command, 0);
+        stream.EndOfCommand();
         stream.EndTurn();
         Until(() => stream.WaitingBytes == 0);
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -177,6 +249,23 @@ public sealed class AofStreamTests
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 70_000);
         stream.End();
+    }
+
+    /// <summary>The file without its checksum lines; every byte must be covered by a valid one.</summary>
+    private static string Commands(byte[] file)
+    {
+        var text = new StringBuilder();
+        for (var at = 0; at < file.Length;)
+        {
+            var start = Array.IndexOf(file, (byte)'\n', at) + 1;
+            Assert.True(AofChecksum.TryRead(file.AsSpan(at..start), at, out var checksum));
+            var block = file.AsSpan(start, (int)checksum.Length);
+            Assert.Equal(checksum, default(AofChecksum).With(block));
+            text.Append(Encoding.ASCII.GetString(block));
+            at = start + block.Length;
+        }
+
+        return text.ToString();
     }
 
     private AofStream Open(FsyncPolicy policy) => new(_file, policy, () => Interlocked.Increment(ref _told));

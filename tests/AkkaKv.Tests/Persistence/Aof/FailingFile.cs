@@ -19,7 +19,15 @@ internal sealed class FailingFile : IAofFile
     /// <summary>While it is not set the disk is busy being forced.</summary>
     public ManualResetEventSlim CanForce { get; } = new(initialState: true);
 
+    /// <summary>What cutting the file fails with; null: it succeeds.</summary>
+    public string? TruncateFailure { get; set; }
+
+    /// <summary>A write beyond this length fails.</summary>
+    public int Capacity { get; set; } = int.MaxValue;
+
     public int Forces { get; private set; }
+
+    public int FailedForces { get; private set; }
 
     public bool IsDisposed { get; private set; }
 
@@ -31,6 +39,16 @@ internal sealed class FailingFile : IAofFile
         {
             lock (_gate)
                 return _bytes.Count;
+        }
+    }
+
+    /// <summary>What survives the end of the process.</summary>
+    public byte[] Written
+    {
+        get
+        {
+            lock (_gate)
+                return [.. _bytes];
         }
     }
 
@@ -48,6 +66,8 @@ internal sealed class FailingFile : IAofFile
     {
         if (WriteFailure is { } failure)
             throw new IOException(failure);
+        if (Length + bytes.Length > Capacity)
+            throw new IOException("No space left on device");
         lock (_gate)
             _bytes.AddRange(bytes);
     }
@@ -61,6 +81,7 @@ internal sealed class FailingFile : IAofFile
             {
                 for (var at = _forcedLength; at < _bytes.Count; at++)
                     _bytes[at] = 0;
+                FailedForces++;
                 throw new IOException(failure);
             }
 
@@ -71,6 +92,8 @@ internal sealed class FailingFile : IAofFile
 
     public void Truncate(long length)
     {
+        if (TruncateFailure is { } failure)
+            throw new IOException(failure);
         lock (_gate)
             _bytes.RemoveRange((int)length, _bytes.Count - (int)length);
     }

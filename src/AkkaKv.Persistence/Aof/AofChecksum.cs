@@ -1,0 +1,75 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Numerics;
+
+namespace AkkaKv.Persistence.Aof;
+
+/// <summary>
+/// The line <c>#SUM3:LENGTH:CRC:CHECK</c> in front of each block of an increment, and of a manifest. Redis skips it like any line that begins with #. LENGTH is decimal and counts the
+/// bytes after the line, CRC is their CRC-32C, and CHECK is the CRC-32C of the line's offset in the file, LENGTH and CRC.
+/// </summary>
+/// <remarks>
+/// The line comes first so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands that Redis or an older release has appended (no line). CHECK
+/// keeps a damaged LENGTH from looking like an interrupted write, and reveals blocks that have moved.
+/// </remarks>
+/// <param name="Length">The length of the block, in bytes.</param>
+/// <param name="Crc">The CRC-32C of the block.</param>
+public readonly record struct AofChecksum(long Length, uint Crc)
+{
+    /// <summary>No line is longer.</summary>
+    public const int LineLengthMax = 48;
+
+    private static readonly StandardFormat Hexadecimal = new('x', 8);
+
+    private static ReadOnlySpan<byte> Prefix => "#SUM3:"u8;
+
+    /// <summary>Whether the bytes begin like such a line, valid or not.</summary>
+    public static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Prefix);
+
+    /// <summary>Reads a line, its end included. False: it is damaged, or was written at another offset.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> line, long offset, out AofChecksum checksum)
+    {
+        checksum = default;
+        if (!Begins(line) || !Utf8Parser.TryParse(line[Prefix.Length..], out long length, out var digits) || length < 0)
+            return false;
+        if (line[(Prefix.Length + digits)..] is not [(byte)':', .. var rest] || !Utf8Parser.TryParse(rest, out uint crc, out _, 'x'))
+            return false;
+        checksum = new AofChecksum(length, crc);
+        Span<byte> expected = stackalloc byte[LineLengthMax];
+        return line.SequenceEqual(expected[..checksum.Write(expected, offset)]);
+    }
+
+    /// <summary>The checksum of this block with more bytes at its end. The default value is that of no bytes.</summary>
+    public AofChecksum With(ReadOnlySpan<byte> bytes)
+    {
+        var (crc, length) = (~Crc, Length + bytes.Length);
+        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+        foreach (var last in bytes)
+            crc = BitOperations.Crc32C(crc, last);
+        return new AofChecksum(length, ~crc);
+    }
+
+    /// <summary>Writes the line; returns its length.</summary>
+    /// <param name="line">At least <see cref="LineLengthMax"/> bytes.</param>
+    /// <param name="offset">Where the line will be in its file.</param>
+    public int Write(Span<byte> line, long offset)
+    {
+        var check = ~BitOperations.Crc32C(BitOperations.Crc32C(BitOperations.Crc32C(uint.MaxValue, (ulong)offset), (ulong)Length), Crc);
+        Prefix.CopyTo(line);
+        Utf8Formatter.TryFormat(Length, line[Prefix.Length..], out var digits);
+        var length = Prefix.Length + digits;
+        length += WriteField(line[length..], Crc);
+        length += WriteField(line[length..], check);
+        "\r\n"u8.CopyTo(line[length..]);
+        return length + 2;
+    }
+
+    private static int WriteField(Span<byte> target, uint value)
+    {
+        target[0] = (byte)':';
+        Utf8Formatter.TryFormat(value, target[1..], out var digits, Hexadecimal);
+        return 1 + digits;
+    }
+}

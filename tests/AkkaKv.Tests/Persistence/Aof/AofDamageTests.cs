@@ -1,0 +1,150 @@
+using System.Text;
+using AkkaKv.Actors.Saving.Aof;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence;
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Tests.Persistence.Aof;
+
+/// <summary>Increments that the real writer has written, damaged or cut short, and then replayed.</summary>
+public sealed class AofDamageTests : IDisposable
+{
+    private static readonly string History = new('a', 40);
+
+    private readonly TestDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void The_checksum_is_CRC_32C_however_the_bytes_are_split()
+    {
+        Assert.Equal(new AofChecksum(9, 0xe3069283), default(AofChecksum).With("123456789"u8));
+        Assert.Equal(new AofChecksum(9, 0xe3069283), default(AofChecksum).With("123"u8).With("456789"u8));
+    }
+
+    [Fact]
+    public void A_file_of_format_3_as_first_released_loads()
+    {
+        var file = Encoding.ASCII.GetBytes("#SUM3:27:6466956b:1fecc85b\r\n" + Command("SET", "k", "v"));
+        Assert.Equal(file, Write(withPlaces: false, Command("SET", "k", "v")).File);
+        Assert.Equal(Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "v"))).Digest, Replay(file).Digest);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Every_flipped_bit_is_detected_or_changes_nothing(int seed, bool withPlaces)
+    {
+        var (file, states) = Write(withPlaces, RandomBlocks(seed, count: 3));
+        for (var bit = 0; bit < file.Length * 8; bit++)
+        {
+            byte[] damaged = [.. file];
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            Loaded? loaded = null;
+            if (Record.Exception(() => loaded = Replay(damaged)) is not AofFormatException)
+                Assert.Equal(states[^1], loaded);
+        }
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(4, true)]
+    public void Every_truncation_gives_the_data_and_the_place_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPlaces)
+    {
+        var (file, states) = Write(withPlaces, RandomBlocks(seed, count: 4));
+        for (var length = 0; length <= file.Length; length++)
+        {
+            var expected = states.Last(state => state.End <= length);
+            Assert.Equal(expected, Replay(file[..length]));
+            Assert.Equal(expected, Replay([.. file[..length], .. new byte[file.Length - length]]));
+        }
+    }
+
+    [Fact]
+    public void A_block_longer_than_the_read_buffer_is_verified_to_its_end()
+    {
+        var (file, states) = Write(withPlaces: true, string.Concat(Enumerable.Range(0, 30).Select(key => Command("SET", $"{key}", new string('x', 100_000)))));
+        Assert.Equal(states[^2], Replay(file[..^1]));
+        file[^1000] ^= 1;
+        Assert.Equal($"wrong checksum of the commands at offset {states[^2].End}", Assert.Throws<AofFormatException>(() => Replay(file)).Message);
+    }
+
+    [Fact]
+    public void A_block_that_is_missing_in_the_middle_is_detected_unless_checksums_are_turned_off()
+    {
+        var (file, states) = Write(withPlaces: false, Command("SET", "k", "v"), Command("FLUSHALL"), Command("SELECT", "0"));
+        byte[] edited = [.. file[..(int)states[1].End], .. file[(int)states[2].End..]];
+        Assert.Throws<AofFormatException>(() => Replay(edited));
+        Assert.Equal(states[1].Digest, Replay(edited, verifies: false).Digest);
+    }
+
+    [Fact]
+    public void Commands_that_another_server_has_appended_are_all_loaded_and_end_the_place()
+    {
+        var (file, _) = Write(withPlaces: true, Command("SET", "k", "v"));
+        byte[] continued = [.. file, .. Encoding.ASCII.GetBytes(Command("SELECT", "0") + Command("SET", "k", "newer"))];
+        var digest = Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "newer"))).Digest;
+        Assert.Equal(new Loaded(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
+    }
+
+    [Fact]
+    public void A_transaction_that_is_cut_off_in_a_file_without_checksums_leaves_the_last_place_valid()
+    {
+        var whole = $"{Command("SET", "k", "v")}#PLACE:7:0:{History}\r\n{Command("SELECT", "1")}";
+        var loaded = Replay(Encoding.ASCII.GetBytes($"{whole}{Command("MULTI")}{Command("DEL", "k")}*2\r\n$4\r\nIN"));
+        Assert.Equal((whole.Length, new AofPlace(History, 7, 0)), (loaded.End, loaded.Place));
+    }
+
+    private static string Command(params string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
+
+    private static string[] RandomBlocks(int seed, int count)
+    {
+        var random = new Random(seed);
+        string Any() => random.Next(3) switch
+        {
+            0 => Command("SET", $"k{random.Next(3)}", $"{random.Next()}"),
+            1 => Command("RPUSH", "l", "\r\n*1\r\n$1\r\n\0"),
+            _ => Command("INCR", "n"),
+        };
+        return [.. Enumerable.Range(0, count).Select(block => block == 1 ? Command("MULTI") + Any() + Command("EXEC") : Any() + Any())];
+    }
+
+    /// <summary>The file, and what is to be loaded after no block, one block and so on.</summary>
+    private (byte[] File, List<Loaded> States) Write(bool withPlaces, params string[] blocks)
+    {
+        var file = new FailingFile();
+        var stream = new AofStream(file, FsyncPolicy.No, () => { });
+        if (withPlaces)
+            stream.Note(new AofPlace(History, 0, 0));
+        List<Loaded> states = [Replay([])];
+        var plain = "";
+        foreach (var block in withPlaces ? blocks.Prepend("") : blocks)
+        {
+            plain += block;
+            AofPlace? place = withPlaces ? new AofPlace(History, plain.Length, 0) : null;
+            stream.Append(Encoding.ASCII.GetBytes(block), 0);
+            stream.EndOfCommand();
+            if (place is { } noted)
+                stream.Note(noted);
+            Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(20)));
+            states.Add(new Loaded(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, place));
+        }
+
+        stream.End();
+        return (file.OnDisk, states);
+    }
+
+    private Loaded Replay(byte[] bytes, bool verifies = true)
+    {
+        using var file = File.OpenHandle(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
+        RandomAccess.Write(file, bytes, 0);
+        using var store = new Store();
+        using var replay = new AofReplay(store, new ServerSettings()) { VerifiesChecksums = verifies };
+        var end = replay.Run(file, 0, bytes.Length);
+        return new Loaded(end, DataDigest.Of(store), replay.Place);
+    }
+
+    private sealed record Loaded(long End, string Digest, AofPlace? Place);
+}
