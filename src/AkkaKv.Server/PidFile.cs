@@ -1,3 +1,5 @@
+using System.Text;
+using AkkaKv.Persistence.Files;
 using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.Server;
@@ -17,13 +19,19 @@ internal sealed class PidFile : IDisposable
     {
         if ((process.PidFile ?? (Daemon.IsThis ? OfDaemons : null)) is not { } path)
             return null;
+        var isOpened = false;
         try
         {
-            File.WriteAllText(path, $"{Environment.ProcessId}\n");
+            using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write);
+            isOpened = true;
+            RandomAccess.Write(file, Encoding.ASCII.GetBytes($"{Environment.ProcessId}\n"), fileOffset: 0);
             return new PidFile(Path.GetFullPath(path));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            // A part of the number would name another process.
+            if (isOpened && new FileInfo(path) is { Exists: true, Length: > 0 })
+                DurableFiles.TryDelete(path);
             if (process.PidFile is not null)
                 Console.Error.WriteLine($"pidfile: {path} cannot be written: {e.Message}");
             return null;

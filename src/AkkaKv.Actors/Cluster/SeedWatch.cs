@@ -30,7 +30,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private readonly Dictionary<Address, int> _answers = [];
     private readonly bool _hasData;
     private readonly Address[] _seeds;
-    private FormerMembers? _formerMembers;
+    private readonly FormerMembers? _formerMembers;
+    private bool _isNotingFailing;
 
     /// <summary>Creates it.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -72,11 +73,13 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         try
         {
             _formerMembers?.Write(_cluster.State.Members, member => _seeds.Contains(member.Address));
+            _isNotingFailing = false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _log.Warning("The members of the cluster cannot be noted: {0}", e.Message);
-            _formerMembers = null;
+            if (!_isNotingFailing)
+                _log.Warning("The members of the cluster cannot be noted: {0}. This is tried again until the disk works.", e.Message);
+            _isNotingFailing = true;
         }
     }
 

@@ -12,6 +12,10 @@ public static class DurableFiles
     private const int InvalidArgument = 22;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    // Looked up as a C program does it, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these calls.
+    static DurableFiles() => NativeLibrary.SetDllImportResolver(
+        typeof(DurableFiles).Assembly, static (name, _, _) => name == "libc" && OperatingSystem.IsLinux() ? NativeLibrary.GetMainProgramHandle() : 0);
+
     /// <summary>When this returns, what was written to the file survives a loss of power. Every fsync of a file goes through here.</summary>
     /// <remarks>On Unix, .NET's own <c>Flush(true)</c> and <c>FlushToDisk</c> return normally when fsync fails, so libc is called directly.</remarks>
     /// <exception cref="IOException">The disk may not have it. A later call that succeeds proves nothing about these bytes.</exception>

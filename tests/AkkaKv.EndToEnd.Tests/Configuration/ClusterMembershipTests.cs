@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Configuration;
 /// <summary>What a node keeps of a cluster that redis-cli has made, and what follows from it. The files here are of format 1, and have to be read by every later version.</summary>
 public sealed class ClusterMembershipTests : IDisposable
 {
-    private const string Nodes = """
+    internal const string Nodes = """
         {"format":"1","host":"10.0.0.1","port":7000,"bus-port":17000,"first-place":"shard1","cluster":{"secret":"0123456789abcdef","nodes-per-shard":2,
          "voters":[{"host":"10.0.0.1","port":7000,"bus-port":17000},{"host":"10.0.0.2","port":7000,"bus-port":17000},{"host":"10.0.0.3","port":7000,"bus-port":17000}],
          "shards":[{"name":"shard1","slots":"0-5460","nodes":[{"host":"10.0.0.1","port":7000},{"host":"10.0.0.4","port":7000}]},

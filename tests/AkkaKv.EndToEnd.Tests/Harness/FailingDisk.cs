@@ -1,0 +1,62 @@
+namespace AkkaKv.EndToEnd.Tests.Harness;
+
+/// <summary>
+/// Makes fsync, write or rename fail for chosen files of real processes, below the runtime: failing-disk.c is compiled and preloaded. One process serves any number of cases.
+/// </summary>
+public sealed class FailingDisk : IDisposable
+{
+    private readonly TestDirectory _directory = new();
+
+    private FailingDisk()
+    {
+    }
+
+    /// <summary>The operations that can fail.</summary>
+    public static IReadOnlyList<string> Operations { get; } = ["write", "fsync", "rename"];
+
+    /// <summary>The variables with which a process, and every process that it starts, uses this disk.</summary>
+    public IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string> { ["LD_PRELOAD"] = Library, ["FAILING_DISK"] = Control };
+
+    private string Library => Path.Combine(_directory.FullName, "failing-disk.so");
+
+    private string Control => Path.Combine(_directory.FullName, "control");
+
+    /// <summary>Compiles the library. Nothing fails yet.</summary>
+    public static async Task<FailingDisk> CreateAsync()
+    {
+        var disk = new FailingDisk();
+        var (code, output) = await TestProcess.RunAsync("cc", "-shared", "-fPIC", "-o", disk.Library, Path.Combine(AppContext.BaseDirectory, "Harness", "failing-disk.c"), "-ldl");
+        Assert.True(code == 0, output);
+        return disk;
+    }
+
+    /// <summary>The system's words for the error that an operation fails with.</summary>
+    public static string ErrorOf(string operation) => operation == "write" ? "No space left on device" : "Input/output error";
+
+    /// <summary>From now on this operation, and no other, fails.</summary>
+    /// <param name="operation">One of <see cref="Operations"/>.</param>
+    /// <param name="pattern">A shell pattern for the whole path, in which * also matches /. For rename it is the new path.</param>
+    public void Fail(string operation, string pattern)
+    {
+        Repair();
+        File.Delete(Control + ".hits");
+        File.Move(_directory.Write("next", $"{operation} {pattern}"), Control);
+    }
+
+    /// <summary>Waits until an operation has failed since <see cref="Fail"/>.</summary>
+    public Task FailedAsync() => Eventually.TrueAsync($"a failure of '{File.ReadAllText(Control)}'", () => Task.FromResult(File.Exists(Control + ".hits")));
+
+    /// <summary>Nothing fails any more.</summary>
+    public void Repair() => File.Delete(Control);
+
+    /// <inheritdoc/>
+    public void Dispose() => _directory.Dispose();
+}
+
+/// <summary>A test that uses a <see cref="FailingDisk"/>; skipped, with the reason, where there can be none.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class FailingDiskFactAttribute : FactAttribute
+{
+    /// <summary>Looks for Linux and a C compiler.</summary>
+    public FailingDiskFactAttribute() => Skip = OperatingSystem.IsLinux() ? Programs.WhyMissing("cc") : "needs Linux, to preload a library";
+}
