@@ -165,7 +165,7 @@ public sealed class SlotOwnership
         {
             if (KeepFilesAside?.Invoke() is { } problem)
             {
-                return $"ERR This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
+                return $"MISCONF This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
             }
 
             _engine.Server.Log(3, $"Removing {unproven} stray keys of slots that this shard does not own. If they are still needed, take them from the data files that were kept aside");
