@@ -65,5 +65,5 @@ public abstract record UpstreamEffect
     public sealed record LinkDown(string Reason) : UpstreamEffect;
 
     /// <summary>Worth a line in the log.</summary>
-    public sealed record Announce(string Text) : UpstreamEffect;
+    public sealed record Announce(string Text, bool IsWarning = false) : UpstreamEffect;
 }

@@ -214,9 +214,16 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         if (words is ["+FULLRESYNC", var full, var text] && TryId(full, out var id)
             && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
         {
+            _pauses.BeginFullSync();
+            if (OverwriteRules.Refusal(_position!.Member, new DataPosition(_handshake.MasterEpoch, offset)) is { } refusal)
+            {
+                outbox.Add(new UpstreamEffect.Announce(refusal, IsWarning: true));
+                Fail(now, "The link to the master is closed, and this node keeps its data", outbox);
+                return;
+            }
+
             outbox.Add(new UpstreamEffect.Announce($"Full resync from master: {id}:{offset}"));
             outbox.Add(new UpstreamEffect.BeginLoad(id, offset) { MasterEpoch = _handshake.MasterEpoch });
-            _pauses.BeginFullSync();
             _appliedOffset = offset;
             _payload = null;
             State = UpstreamState.AwaitsSnapshot;

@@ -229,7 +229,9 @@ public sealed class MasterMonitor
                     State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
                 break;
             case LossAccepted:
-                State.MasterEpoch = State.MasterEpoch.AfterLoss();
+                foreach (var line in LossPlan.Describe(State))
+                    State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
+                State.MasterEpoch = LossPlan.Accept(State);
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' loses acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
@@ -327,6 +329,8 @@ public sealed class MasterMonitor
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Replicas of a master in the cluster announce themselves.
             WatchedMaster { TellsItsState: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
+            // Only INFO shows whether a master that is silent on the cluster port still has its lease.
+            WatchedMaster { TellsItsState: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             _ => timings.InfoPeriodMs,
         };
     }

@@ -143,6 +143,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _persistence.Attach(_engine, Self, _log, _replication.GetHistory);
         _aof.Attach(_engine, Self, _log);
         _replication.DataAdopted = _aof.DataReplaced;
+        _replication.KeepAside = reason => OverwrittenData.Keep(_persistence, _aof, reason);
         _aof.Place = _replication.GetPlace;
         _aof.AwaitsFsync = () => _replication.AwaitsFsync || _engine.AwaitsFsync;
         foreach (var (name, value) in _settings.Parameters)

@@ -31,6 +31,7 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     private bool _ackRequested;
     private bool _hasDiverged;
     private long _kept = long.MaxValue;
+    private (ReplicationId Id, long Offset)? _keptAside;
     private long _fsynced = -1;
     private long _fsyncAwaited = -1;
 
@@ -60,6 +61,9 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
 
     /// <summary>Called when the master's data have taken the place of the node's.</summary>
     public Action? DataAdopted { get; set; }
+
+    /// <summary>Keeps a copy of the node's data, for the given reason. Returns what went wrong, or null.</summary>
+    public Func<string, string?> KeepAside { get; set; } = _ => null;
 
     /// <summary>The node's part in the quorum of the shard.</summary>
     public ShardQuorum Quorum { get; set; } = null!;
@@ -104,7 +108,11 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     }
 
     /// <summary>Connects it with the engine, and with the actor of the link.</summary>
-    public void Attach(CommandEngine engine, IActorRef upstream, ILoggingAdapter log) => (_engine, _upstream, Failed) = (engine, upstream, new FailedCommands(engine, log));
+    public void Attach(CommandEngine engine, IActorRef upstream, ILoggingAdapter log)
+    {
+        (_engine, _upstream, Failed) = (engine, upstream, new FailedCommands(engine, log));
+        Quorum.Content = () => (!_isHeld, HasKeys());
+    }
 
     /// <summary>Whoever is followed is not asked for anything before <see cref="Release"/>: the node does not have its own data yet.</summary>
     public void Hold() => _isHeld = true;
@@ -190,7 +198,7 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     public void TellPosition(int generation)
     {
         if (generation == _generation)
-            _upstream.Tell(new UpstreamMessage.Position(generation, history.Id, history.Offset, Quorum.Introduce()), ActorRefs.NoSender);
+            _upstream.Tell(new UpstreamMessage.Position(generation, history.Id, history.Offset, Quorum.Introduce() is { } member ? member with { HasKeys = HasKeys() } : null), ActorRefs.NoSender);
     }
 
     /// <summary>The master lets this node continue.</summary>
@@ -216,6 +224,13 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
         if (generation != _generation)
         {
             load.Dispose();
+            return;
+        }
+
+        if (KeepOwnData(load) is { } problem)
+        {
+            load.Dispose();
+            GiveUp($"The master's data are not loaded, because this node's own cannot be kept aside first: {problem}");
             return;
         }
 
@@ -324,6 +339,28 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
         }
 
         history.Buffer.Append(raw);
+    }
+
+    /// <summary>Keeps a copy of data that the master is not proven to contain. Returns what went wrong, or null.</summary>
+    private string? KeepOwnData(SnapshotLoad load)
+    {
+        var place = (history.Id, history.Offset);
+        if (!Quorum.IsOn || place == _keptAside || !HasKeys() || !OverwriteRules.MayLoseWrites(Quorum.Standing, load.MasterEpoch, load.Id == history.Id))
+            return null;
+        var problem = KeepAside($"the master of epoch {load.MasterEpoch} replaces them, and may lack writes that this node has (epoch {Quorum.Standing.Epoch}, offset {history.Offset})");
+        _keptAside = problem is null ? place : null;
+        return problem;
+    }
+
+    private bool HasKeys()
+    {
+        for (var index = 0; index < _engine.Store.DatabaseCount; index++)
+        {
+            if (_engine.Store[index].Count > 0)
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>The master is to know by what seed the data here are hashed, and to which shard they belong.</summary>

@@ -90,6 +90,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         set => _master.DataAdopted = value;
     }
 
+    /// <summary>See <see cref="FollowedMaster.KeepAside"/>.</summary>
+    public Func<string, string?> KeepAside
+    {
+        set => _master.KeepAside = value;
+    }
+
     /// <summary>The master has asked for a confirmation that the disk cannot give yet: it follows as soon as the disk has everything up to there.</summary>
     public bool AwaitsFsync => _master.AwaitsFsync;
 

@@ -24,6 +24,7 @@ internal sealed class ShardQuorum
     /// <summary>A sentinel has so long to have another node promoted.</summary>
     private const long MakeRoomEveryMs = 1_000;
 
+    private readonly LeadershipWatch _watch = new();
     private readonly QuorumSettings _settings;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
@@ -82,7 +83,15 @@ internal sealed class ShardQuorum
     public long NextEpoch => IsOn ? Standing.Epoch + 1 : 0;
 
     /// <summary>What the sentinels are told; null: there is no quorum.</summary>
-    public QuorumReport? Report => IsOn ? new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared) : null;
+    public QuorumReport? Report => !IsOn ? null : new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared)
+    {
+        IsLoading = !Content().IsLoaded,
+        HasUnmarkedKeys = Standing.Epoch == 0 && Content().HasKeys,
+        IsCutOff = _leadership is { IsCutOff: true },
+    };
+
+    /// <summary>Tells whether the node has loaded its files, and whether it holds any key.</summary>
+    public Func<(bool IsLoaded, bool HasKeys)> Content { get; set; } = () => (true, false);
 
     /// <summary>For INFO; null: there is no quorum.</summary>
     public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())
@@ -212,6 +221,7 @@ internal sealed class ShardQuorum
             return null;
         if (_leadership is not { } leadership)
             return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotYet;
+        leadership.HasKeys = Content().HasKeys;
         leadership.Hear(handshake, decision, _history.Offset);
         Advance();
         return leadership.Admits(handshake, decision) ? null : QuorumLeadership.NotYet;
@@ -270,6 +280,7 @@ internal sealed class ShardQuorum
     /// <summary>To be called now and then: says what is wrong, and makes room for a node that has more.</summary>
     public void Cron()
     {
+        _watch.Look(Content().IsLoaded ? _leadership : null, _fence, _log, Now);
         if (_leadership is not { IsMarked: false, Superior: { } superior } || Now - _madeRoomAt < MakeRoomEveryMs)
             return;
         _madeRoomAt = Now;

@@ -295,6 +295,9 @@ internal sealed class UpstreamActor : HandlerActor, IWithTimers
                 _log.Warning("{0}", down.Reason);
                 _keyspace.Tell(new UpstreamWork.LinkChanged(_master, _generation, isUp: false), Self);
                 break;
+            case UpstreamEffect.Announce { IsWarning: true } warning:
+                _log.Warning("{0}", warning.Text);
+                break;
             case UpstreamEffect.Announce announce:
                 _log.Info("{0}", announce.Text);
                 break;

@@ -9,6 +9,10 @@ namespace AkkaKv.Replication;
 /// may get into the stream: it would make the node look as if it had more than it has.
 /// Only what a node says counts that knows of the lease: it answered this master in the handshake, and asks for the stream after that. What was sent before may have been overtaken by
 /// writes for the master before.
+/// <para>
+/// A master founds the shard when there is no past to answer for: at the first start, or after a user accepted a loss. Then every member's vote counts, whole or not, so the master must have the most of
+/// all that it can hear. A mark on any member is proof of a past, whatever the sentinels remember.
+/// </para>
 /// </remarks>
 /// <param name="standing">The node itself.</param>
 /// <param name="declared">The members as the node's configuration has them. A shard that has had no quorum yet begins with them; later they are made so one after the other.</param>
@@ -17,12 +21,22 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>What a replica is answered that comes too early. It tries again.</summary>
     public const string NotYet = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
 
+    /// <summary>How long a founding master that has a majority waits for the other members.</summary>
+    private const long FoundingWaitMs = 3_000;
+
+    /// <summary>Sentinels that lost their state may have granted epochs that only absent members have seen; this many are skipped.</summary>
+    private const long ForgottenEpochs = 1_000;
+
+    private readonly MemberContact _contact = new();
+    private readonly SortedSet<string> _superiors = new(StringComparer.Ordinal);
     private readonly Dictionary<long, Follower> _followers = [];
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
     private long _markedAt = -1;
     private long _changedAt;
     private bool _isEstablished;
     private bool _hasPast;
+    private long _newestHeard;
+    private long? _majoritySince;
 
     /// <summary>The epoch of the lease; 0: there was none yet.</summary>
     public long Epoch { get; private set; }
@@ -43,7 +57,19 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
     /// <summary>A member that has more than this master, which therefore may have to make room for it; null: none was heard of.</summary>
-    public string? Superior { get; private set; }
+    public string? Superior => _superiors.Min;
+
+    /// <summary>Whether this node holds any key. That decides between nodes without a mark.</summary>
+    public bool HasKeys { get; set; }
+
+    /// <summary>Whether a majority of the members has been silent for some seconds, as of the last <see cref="Tick"/>.</summary>
+    public bool IsCutOff { get; private set; }
+
+    /// <summary>Whether a member has a mark of which the sentinels know nothing, and no user has accepted a loss since.</summary>
+    public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
+
+    /// <summary>The master could lead, but its epoch may have been used before: it must get a lease of at least this one. 0 otherwise.</summary>
+    public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Who counts.</summary>
     public IReadOnlyList<string> Members => standing.IsOn && !(IsFounding && !IsMarked) ? standing.Members : declared;
@@ -64,8 +90,31 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return count;
     }
 
-    /// <summary>Whether nobody was ever answered by a quorum of this shard: then there is nothing that could be missing. Nodes may have a mark of a master that did not come that far.</summary>
-    private bool IsFounding => !_hasPast;
+    /// <summary>Whether there is no acknowledged write to answer for.</summary>
+    private bool IsFounding => !_hasPast && !IsPastForgotten;
+
+    private long NewestEpoch => Math.Max(standing.Epoch, _newestHeard);
+
+    private long EpochMin => NewestEpoch + (IsPastForgotten ? ForgottenEpochs : 1);
+
+    /// <summary>Time passes. To be called several times a second.</summary>
+    /// <param name="now">Monotonic milliseconds.</param>
+    public void Tick(long now)
+    {
+        _contact.Tick(now);
+        _contact.Hear(standing.Name);
+        foreach (var follower in _followers.Values)
+        {
+            // A replica confirms nothing during a full resynchronisation, which has its own timeout.
+            if (follower.HasSpoken || follower.Acked < 0)
+                _contact.Hear(follower.Name);
+            follower.HasSpoken = false;
+        }
+
+        IsCutOff = Members.Count(name => !_contact.IsSilent(name)) < Majority;
+        if (!IsMarked && CountVotes(needsWhole: false) >= Majority)
+            _majoritySince ??= _contact.ElapsedMs;
+    }
 
     /// <summary>The configuration has changed: other members are wanted.</summary>
     public void Declare(IReadOnlyList<string> members) => declared = members;
@@ -84,7 +133,8 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         }
 
         (Epoch, _hasPast, _isEstablished) = (epoch, hasPast, isEstablished);
-        (_markedAt, CommittedOffset, Superior) = (-1, -1, null);
+        (_markedAt, CommittedOffset, _majoritySince) = (-1, -1, null);
+        _superiors.Clear();
         _followers.Clear();
         _votes.Clear();
         _votes[standing.Name] = standing.IsWhole;
@@ -97,13 +147,36 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <param name="offset">The offset of this master.</param>
     public void Hear(ReplicaHandshake handshake, SyncDecision decision, long offset)
     {
-        if (IsMarked || Epoch == 0 || handshake.HeardInEpoch != Epoch || handshake.Member is not { } member)
+        if (handshake.Member is not { } member)
             return;
-        // Who can continue has a beginning of what is here.
-        if (decision.IsContinue || member.Position <= standing.At(offset) || IsFounding)
+        var isKnown = declared.Contains(member.Name) || standing.Members.Contains(member.Name);
+        if (isKnown)
+            _contact.Hear(member.Name);
+        if (IsMarked || Epoch == 0 || handshake.HeardInEpoch != Epoch)
+            return;
+        if (isKnown)
+            _newestHeard = Math.Max(_newestHeard, member.Position.Epoch);
+
+        // A replica that can resync partially has a prefix of our log.
+        if (decision.IsContinue || !HasMore(member, standing.At(offset)))
+        {
             _votes[member.Name] = member.IsWhole;
+            _superiors.Remove(member.Name);
+        }
         else
-            Superior = member.Name;
+        {
+            _superiors.Add(member.Name);
+        }
+    }
+
+    /// <summary>Without marks, offsets may be of unrelated histories: keys beat no keys, and keys that were loaded without an offset (a restored file) yield only to a mark.</summary>
+    private bool HasMore(QuorumStatement member, DataPosition own)
+    {
+        if (member.Position.Epoch > 0 || own.Epoch > 0)
+            return member.Position > own;
+        if (member.HasKeys != HasKeys)
+            return member.HasKeys;
+        return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
     /// <summary>Whether the replica may have now what was decided. Nobody's data are replaced by those of a master that may lack something.</summary>
@@ -138,7 +211,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     public void Acknowledge(long number, long offset)
     {
         if (_followers.TryGetValue(number, out var follower))
-            follower.Acked = Math.Max(follower.Acked, offset);
+            (follower.Acked, follower.HasSpoken) = (Math.Max(follower.Acked, offset), true);
     }
 
     /// <summary>What is to be put into the stream now, followed by <see cref="Marked"/>; null: nothing.</summary>
@@ -147,7 +220,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         if (Epoch == 0)
             return null;
         if (!IsMarked)
-            return CountVotes() >= Majority ? new QuorumMark(Epoch, Members) : null;
+            return Epoch >= EpochMin && IsElected() ? new QuorumMark(Epoch, Members) : null;
         if (FindNewcomer() is { } newcomer)
             return new QuorumMark(Epoch, Members, newcomer.Token);
         return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumMark(Epoch, members) : null;
@@ -210,12 +283,25 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return -1;
     }
 
-    private int CountVotes()
+    /// <summary>Whether the votes allow this master to lead.</summary>
+    private bool IsElected()
+    {
+        if (!IsFounding && CountVotes(needsWhole: true) >= Majority)
+            return true;
+        if (_hasPast || _superiors.Any(IsMember))
+            return false;
+
+        // If no member has more, there is nothing to wait for. This also completes a founding that was interrupted after its first mark.
+        var votes = CountVotes(needsWhole: false);
+        return votes == Members.Count || (IsFounding && votes >= Majority && _contact.ElapsedMs - _majoritySince >= FoundingWaitMs);
+    }
+
+    private int CountVotes(bool needsWhole)
     {
         var count = 0;
         foreach (var (name, isWhole) in _votes)
         {
-            if (IsMember(name) && (isWhole || IsFounding))
+            if (IsMember(name) && (isWhole || !needsWhole))
                 count++;
         }
 
@@ -256,5 +342,8 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
 
         /// <summary>What it confirmed last; -1: nothing yet.</summary>
         public long Acked { get; set; } = -1;
+
+        /// <summary>Whether it has confirmed anything since the last tick.</summary>
+        public bool HasSpoken { get; set; }
     }
 }

@@ -12,8 +12,13 @@ public sealed record QuorumStatement(string Name, DataPosition Position, bool Is
 {
     private const string Prefix = "quorum-member:";
 
+    /// <summary>Whether the node holds any key. It is told only by a node without a mark, as a 2 in the place of <see cref="IsWhole"/>, which older versions read as "not whole".</summary>
+    public bool HasKeys { get; init; }
+
+    private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;
+
     /// <summary>The ability as it is told.</summary>
-    public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{(IsWhole ? 1 : 0)}:{Token}:{Name}");
+    public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
 
     /// <summary>Reads an ability; null: it is another one.</summary>
     public static QuorumStatement? TryRead(ReadOnlySpan<byte> ability)
@@ -22,7 +27,7 @@ public sealed record QuorumStatement(string Name, DataPosition Position, bool Is
             return null;
         var words = Encoding.UTF8.GetString(ability[Prefix.Length..]).Split(':', 5);
         return words.Length == 5 && TryNumber(words[0], out var epoch) && TryNumber(words[1], out var offset)
-            ? new QuorumStatement(words[4], new DataPosition(epoch, offset), words[2] == "1", words[3])
+            ? new QuorumStatement(words[4], new DataPosition(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }
             : null;
     }
 

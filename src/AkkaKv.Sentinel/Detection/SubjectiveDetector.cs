@@ -8,9 +8,11 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class SubjectiveDetector(MonitorState monitor, ElectionSchedule schedule)
 {
+    private readonly UnfitMaster _unfit = new(monitor);
+
     public void Check()
     {
-        CheckInstance(monitor.Master, HasGivenItsRoleAway() || IsMasterInWrongRole() || monitor.Master.RestartsTooLong);
+        CheckInstance(monitor.Master, _unfit.Check() || HasGivenItsRoleAway() || IsMasterInWrongRole() || monitor.Master.RestartsTooLong);
         foreach (var replica in monitor.Replicas)
             CheckInstance(replica, false);
         foreach (var peer in monitor.Peers)

@@ -127,6 +127,8 @@ public sealed class WriteLease(string masterName, string runId, int term, Instan
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
             return;
         Epoch = taken + 1;
+        // Nothing is committed in the new epoch yet; to claim so would undo a loss that a user has just accepted.
+        Establishes = false;
         _grants.Clear();
         _askAt = now;
     }

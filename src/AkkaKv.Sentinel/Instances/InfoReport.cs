@@ -32,6 +32,9 @@ internal sealed class InfoReport
     /// <summary>What an AkkaKv node says as a member of a quorum; null: the shard has none.</summary>
     public QuorumReport? Quorum { get; private set; }
 
+    /// <summary>An AkkaKv master refuses writes for want of a lease.</summary>
+    public bool HasLostLease { get; private set; }
+
     public List<InstanceAddress> Replicas { get; } = [];
 
     public static InfoReport Parse(string info)
@@ -98,6 +101,9 @@ internal sealed class InfoReport
                 break;
             case "quorum_standing":
                 Quorum = QuorumReport.TryRead(value);
+                break;
+            case "write_lease":
+                HasLostLease = value is "lost";
                 break;
             case "replica_announced":
                 IsAnnounced = value is not "0";

@@ -28,6 +28,15 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>It was seen as a master: what it is now is news, and not a mistake of the declaration.</summary>
     public bool WasMaster { get; set; }
 
+    /// <summary>Its last INFO said that it refuses writes for want of a lease.</summary>
+    public bool HasLostLease { get; set; }
+
+    /// <summary>It answers, but counts as down (<see cref="UnfitMaster"/>).</summary>
+    public bool IsDeposed { get; set; }
+
+    /// <summary>It is deposed because it is cut off from the data nodes or the sentinels, so it cannot be its own successor.</summary>
+    public bool IsBlocked { get; set; }
+
     /// <summary>A quorum of sentinels sees it down.</summary>
     public bool IsObjectivelyDown { get; set; }
 

@@ -42,6 +42,9 @@ public static class MasterCommands
             case "forget":
                 Forget(monitor, now, request[3], reply, outbox);
                 break;
+            case "accept-data-loss" when request.Count > 3:
+                WriteLossPlan(monitor.State, reply);
+                break;
             case "accept-data-loss":
                 monitor.Step(now, LossAccepted.Instance, outbox);
                 reply.Ok();
@@ -64,6 +67,14 @@ public static class MasterCommands
         reply.Array(announced.Count);
         foreach (var replica in announced)
             InstanceFields.WriteReplica(monitor.State, replica, reply);
+    }
+
+    private static void WriteLossPlan(MonitorState state, ReplyWriter reply)
+    {
+        var lines = LossPlan.Describe(state);
+        reply.Array(lines.Count);
+        foreach (var line in lines)
+            reply.Bulk(line);
     }
 
     private static void CheckQuorum(MonitorState state, ReplyWriter reply)

@@ -32,7 +32,12 @@ public sealed record SentinelSubcommand(
         new("accept-data-loss", 3, SentinelCommandTarget.Master, "AkkaKv", "ACCEPT-DATA-LOSS <master-name>",
             "Let a node lead that may lack acknowledged writes, because too many data nodes",
             "are gone for good or have lost their data; or let the quorum of the data nodes",
-            "be turned off."),
+            "be turned off.",
+            "ACCEPT-DATA-LOSS <master-name> DRYRUN",
+            "Show what each data node has, which one would lead, and what may be lost.")
+        {
+            LastWord = "DRYRUN",
+        },
         new("ckquorum", 3, SentinelCommandTarget.Master, "2.8.4", "CKQUORUM <master-name>",
             "Check if the current Sentinel configuration is able to reach the quorum",
             "needed to failover a master and the majority needed to authorize the",

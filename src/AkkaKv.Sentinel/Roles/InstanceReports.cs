@@ -20,13 +20,17 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             Apply(monitor.Master, InfoReport.From(status), monitor.Now);
             return;
         }
-        if (status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address)
+        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status))
             MeetReplica(status.Address);
         if (monitor.FindReplica(status.Address) is not { } replica)
             return;
         replica.StatusAt = monitor.Now;
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
+
+    /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
+    private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 }
+        && status.Quorum is { Epoch: > 0 } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
     /// <summary>A node that works is as good as one that answers, until it has been at one thing for so long that it must be stuck.</summary>
     public void OnAtWork(NodeAtWork atWork)
@@ -70,6 +74,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         {
             case WatchedMaster master:
                 master.WasMaster |= report.Role == InstanceRole.Master;
+                master.HasLostLease = report.HasLostLease;
                 master.Offset = report.MasterOffset ?? master.Offset;
                 master.RefersTo = report.Role == InstanceRole.Replica && report.MasterLinkUp ? MasterOf(report) : null;
                 foreach (var address in report.Replicas)

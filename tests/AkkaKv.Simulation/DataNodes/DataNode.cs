@@ -316,8 +316,11 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
 
     /// <summary>What the node tells the sentinels as a member of the quorum.</summary>
     public QuorumReport? QuorumReport() => Quorum is { Standing: { IsOn: true } standing }
-        ? new QuorumReport(standing.Name, standing.Epoch, standing.IsWhole, standing.Members)
+        ? new QuorumReport(standing.Name, standing.Epoch, standing.IsWhole, standing.Members) { IsCutOff = Quorum.Leadership is { IsCutOff: true } }
         : null;
+
+    /// <summary>The master needs a lease of at least this epoch.</summary>
+    public void AskForEpoch(long epoch) => _lease?.AskForEpoch(epoch);
 
     /// <summary>A replica cannot have more than its master.</summary>
     public void OnAcknowledged(long replica, long offset)

@@ -11,8 +11,15 @@ internal sealed class NodeLease(World world, DataNode node)
     /// <summary>Whether a master may write now, by its own clock.</summary>
     public bool IsHeld => world.Sabotage == Sabotage.MasterForgetsItsLease || (_lease is { } lease && node.MonotonicNow < lease.HeldUntil);
 
+    /// <summary>The master needs a lease of at least this epoch.</summary>
+    public void AskForEpoch(long epoch)
+    {
+        if (_lease?.Epoch < epoch)
+            RoleChanged(epoch);
+    }
+
     /// <summary>The node starts, or its role has changed.</summary>
-    public void RoleChanged()
+    public void RoleChanged(long epochMin = 0)
     {
         if (!world.Options.Fencing)
             return;
@@ -22,7 +29,7 @@ internal sealed class NodeLease(World world, DataNode node)
         _term++;
         if (!node.IsMaster)
             return;
-        _lease = new WriteLease("mymaster", node.RunId, _term, node.Address, node.MonotonicNow, node.Quorum is { } quorum ? quorum.Standing.Epoch + 1 : 0) { IsDirect = true };
+        _lease = new WriteLease("mymaster", node.RunId, _term, node.Address, node.MonotonicNow, node.Quorum is { } quorum ? Math.Max(epochMin, quorum.Standing.Epoch + 1) : 0) { IsDirect = true };
         Ask(_lease);
     }
 

@@ -40,7 +40,7 @@ internal sealed class NodeQuorum(World world, DataNode node)
     }
 
     /// <summary>What it says to the master that it connects to.</summary>
-    public QuorumStatement Introduce() => Standing.Introduce(Convert.ToHexStringLower(node.Random.Bytes(8)), node.History.Offset);
+    public QuorumStatement Introduce() => Standing.Introduce(Convert.ToHexStringLower(node.Random.Bytes(8)), node.History.Offset) with { HasKeys = node.Data.Count > 0 };
 
     /// <summary>Whoever waits for a majority learns that nobody knows what became of the write.</summary>
     public void GiveUp()
@@ -81,6 +81,7 @@ internal sealed class NodeQuorum(World world, DataNode node)
     {
         if (Leadership is not { } leadership)
             return QuorumLeadership.ReplicaAdmits(handshake, decision);
+        leadership.HasKeys = node.Data.Count > 0;
         leadership.Hear(handshake, decision, node.History.Offset);
         Advance();
         return leadership.Admits(handshake, decision);
@@ -132,7 +133,10 @@ internal sealed class NodeQuorum(World world, DataNode node)
     /// <summary>To be called now and then: a master that has less than a member asks to be replaced by it.</summary>
     public void Look()
     {
+        Leadership?.Tick(node.MonotonicNow);
         Advance();
+        if (Leadership is { EpochNeeded: > 0 and var needed })
+            node.AskForEpoch(needed);
         if (Leadership is { IsMarked: false, Superior: not null } && _lease is { } lease)
             world.TellSentinel(node, lease.HandOver() with { LacksData = true });
     }

@@ -18,6 +18,8 @@ public class QuorumLeadershipTests
         leadership.Lead(1, hasPast: false, isEstablished: false);
         Assert.Null(leadership.NextMark());
         leadership.Hear(Handshake("b:1", epoch: 0, offset: 0, isWhole: false, heardIn: 1), NeedsAll, 100);
+        for (var now = 0; now <= 3_000; now += 100)
+            leadership.Tick(now);
         Assert.Equal(1, leadership.NextMark()!.Epoch);
     }
 

@@ -28,6 +28,9 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     /// <summary>What it says as a member of its shard's quorum; null: there is none.</summary>
     public QuorumReport? Quorum { get; set; }
 
+    /// <summary>As a master it says that it refuses writes for want of a lease.</summary>
+    public bool HasLostLease { get; set; }
+
     /// <summary>The port of the master it follows; 0 for a master.</summary>
     public int MasterPort { get; set; }
 
@@ -91,6 +94,8 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
         if (MasterPort == 0)
         {
             lines.Add("role:master");
+            if (HasLostLease)
+                lines.Add("write_lease:lost");
             var index = 0;
             foreach (var replica in world.Instances.Where(other => other.IsAlive && other.MasterPort == Port && other.MasterLinkIsUp))
                 lines.Add($"slave{index++}:ip=127.0.0.1,port={replica.Port},state=online,offset={replica.Offset},lag=0");

@@ -1,0 +1,84 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>
+/// Decides that the master of a shard with a quorum counts as down although it answers PING: it cannot serve and the other data nodes could, or it must not lead after an accepted loss.
+/// </summary>
+/// <remarks>
+/// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, each further attempt waits much longer than the one before.
+/// </remarks>
+internal sealed class UnfitMaster(MonitorState monitor)
+{
+    /// <summary>Time for replicas that have just come back to reconnect, and for the master to report that.</summary>
+    private const long PatienceMinMs = 3_000;
+
+    private const long SecondAttemptMs = 30_000;
+    private const int DoublingsMax = 4;
+
+    /// <summary>After this long without an obstacle the next one is a new incident.</summary>
+    private const long RecoveredMs = 15_000;
+
+    private WatchedMaster? _master;
+    private long? _blockedSince;
+    private long _blockedAt;
+    private bool _hasTried;
+    private int _attempts;
+
+    /// <summary>Whether the master is to be replaced. To be called at every step.</summary>
+    public bool Check()
+    {
+        var master = monitor.Master;
+        if (master != _master)
+        {
+            _attempts += _hasTried ? 1 : 0;
+            (_master, _blockedSince, _hasTried) = (master, null, false);
+        }
+
+        var answers = master is { Quorum: not null, ReportedRole: InstanceRole.Master, Link.IsUp: true };
+        var obstacle = answers ? LastingObstacle(master) : null;
+        var reason = obstacle ?? (answers ? Rivalry() : null);
+        if (reason is not null && !master.IsDeposed)
+            monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
+        _hasTried |= obstacle is not null;
+        master.IsBlocked = obstacle is not null;
+        master.IsDeposed = reason is not null;
+        return master.IsDeposed;
+    }
+
+    private string? Rivalry() => LossPlan.FindRival(monitor) is not { } rival ? null
+        : rival.Quorum!.IsLoading ? $"{rival.Address} is still loading its files, and may have more data"
+        : $"{rival.Address} has more data, and leads after the accepted loss";
+
+    private string? LastingObstacle(WatchedMaster master)
+    {
+        if (Obstacle(master) is not { } obstacle)
+        {
+            _blockedSince = null;
+            if (monitor.Now - _blockedAt >= RecoveredMs)
+                (_attempts, _hasTried) = (0, false);
+            return null;
+        }
+
+        _blockedAt = monitor.Now;
+        _blockedSince ??= monitor.Now;
+        var pauseMs = _attempts == 0 ? 0 : SecondAttemptMs << Math.Min(_attempts - 1, DoublingsMax);
+        return monitor.Now - _blockedSince >= Math.Max(PatienceMinMs, monitor.Settings.DownAfterMs) + pauseMs ? obstacle : null;
+    }
+
+    private string? Obstacle(WatchedMaster master)
+    {
+        if (master.Quorum!.IsCutOff && HasMajority(master, needsClusterPort: false))
+            return "it does not hear from a majority of its data nodes, which run and have all their data. Check the network between the data nodes";
+        if (master is { HasLostLease: true, TellsItsState: false } && HasMajority(master, needsClusterPort: true))
+            return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. Check the network between it and the sentinels";
+        return null;
+    }
+
+    /// <summary>Whether the replicas alone are a majority that could elect one of them.</summary>
+    private bool HasMajority(WatchedMaster master, bool needsClusterPort) => monitor.Replicas
+        .Where(replica => replica is { IsDown: false, Link.IsUp: true, ReportedRole: InstanceRole.Replica, Quorum.IsWhole: true }
+            && replica.MasterAddress == master.Address
+            && master.Quorum!.Members.Contains(replica.Quorum.Name)
+            && (replica.TellsItsState || !needsClusterPort))
+        .DistinctBy(replica => replica.Quorum!.Name)
+        .Count() >= master.Quorum!.Majority;
+}
