@@ -132,9 +132,13 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     /// <summary>The connection has ended. Decides on each request that was sent and not answered; false: the client's connection must end by one of them.</summary>
     public bool SettleAll(long now)
     {
+        // A transaction of which a part was refused waits for the next master, and cannot be answered as a whole.
+        var toAnswer = Expected.Where(expected => expected.NeedsAnswer && expected.Transaction != _refusedTransaction).Select(expected => expected.Transaction).ToHashSet();
         while (Expected.TryDequeue(out var expected))
         {
-            if (!SettleLost(expected, now))
+            if (toAnswer.Contains(expected.Transaction))
+                AnswerUnknownTransaction(expected, now);
+            else if (!SettleLost(expected, now))
                 return false;
         }
 
@@ -146,6 +150,16 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     {
         _openTransaction = _refusedTransaction = 0;
         return _refused.TakeAll();
+    }
+
+    /// <summary>A request of a transaction whose EXEC was sent. The transaction is over for both sides, so the connection can go on.</summary>
+    private void AnswerUnknownTransaction(in PendingReply expected, long now)
+    {
+        _openTransaction = 0;
+        _refused.EndTransaction();
+        _refused.Forget(expected.Kept);
+        if (!expected.IsSwallowed)
+            Answer(expected.Kind == RequestKind.Execute ? RouterErrors.UnknownOutcome : RoutedTransaction.AnswerOfFailed(expected.Kind, memory.Resp3), now);
     }
 
     private bool SettleLost(in PendingReply expected, long now)

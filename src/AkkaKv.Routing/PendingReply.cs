@@ -37,6 +37,9 @@ internal readonly record struct PendingReply(RequestKind Kind)
     /// <summary>That transaction began with watched keys, which nobody but this master watches.</summary>
     public bool IsWatched { get; init; }
 
+    /// <summary>It is an EXEC; see <see cref="RoutedTransaction.NeedsAnswer"/>.</summary>
+    public bool NeedsAnswer { get; init; }
+
     /// <summary>What held for the request when it was sent.</summary>
     public SharedUse Use { get; init; }
 }

@@ -98,7 +98,7 @@ internal sealed class RequestForwarder(
         var isRemembered = SessionMemory.IsRemembered(kind);
         var isWatched = transaction.IsWatching;
         memory.Anticipate(kind, request);
-        transaction.Track(kind);
+        transaction.Track(kind, request);
         session.IsClosing |= kind == RequestKind.Quit;
         if (!isRemembered && kind is not (RequestKind.Wait or RequestKind.AwaitEntry or RequestKind.AskId))
             link.Use();
@@ -114,6 +114,7 @@ internal sealed class RequestForwarder(
             WaitsUntil = parked.WaitsUntil ?? (kind.Waits() ? BlockingTime.EndOf(request, now) : null),
             Transaction = transaction.Number,
             IsWatched = isWatched && transaction.Number != 0,
+            NeedsAnswer = kind == RequestKind.Execute && transaction is { Number: not 0, NeedsAnswer: true },
             Use = use,
         });
     }

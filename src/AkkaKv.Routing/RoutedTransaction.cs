@@ -1,3 +1,6 @@
+using System.Text;
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Routing;
 
 /// <summary>
@@ -13,6 +16,8 @@ internal sealed class RoutedTransaction
 
     private int _number;
     private bool _watchIsLost;
+    private bool _changesSession;
+    private RequestEffects _effects;
 
     /// <summary>Behind MULTI, before EXEC.</summary>
     public bool IsBegun { get; private set; }
@@ -23,6 +28,12 @@ internal sealed class RoutedTransaction
     /// <summary>The number of the transaction that the request belongs to which was tracked last; 0: none.</summary>
     public int Number { get; private set; }
 
+    /// <summary>
+    /// Whether the client is told when the outcome of the last transaction is unknown, because a library would run it again after a disconnect. One that changes the session (SELECT) leaves the
+    /// connection in an unknown state, which only a new connection mends.
+    /// </summary>
+    public bool NeedsAnswer => _effects == RequestEffects.Unrepeatable && !_changesSession;
+
     /// <summary>The answer to a request that was sent to a master which is none any more, in a transaction that is bound to fail.</summary>
     public static byte[] AnswerOfFailed(RequestKind kind, bool isResp3) => kind switch
     {
@@ -32,12 +43,19 @@ internal sealed class RoutedTransaction
     };
 
     /// <summary>Takes note of a request that goes to the master.</summary>
-    public void Track(RequestKind kind)
+    public void Track(RequestKind kind, in Arguments request)
     {
         if (kind == RequestKind.Multi && !IsBegun)
         {
             IsBegun = true;
             _number++;
+            (_effects, _changesSession) = (RequestEffects.None, false);
+        }
+        else if (IsBegun && kind != RequestKind.Execute)
+        {
+            _changesSession |= kind.ChangesSession();
+            if (_effects != RequestEffects.Unrepeatable)
+                _effects |= EffectsOf(request);
         }
         Number = IsBegun ? _number : 0;
         switch (kind)
@@ -80,5 +98,15 @@ internal sealed class RoutedTransaction
             default:
                 return IsBegun ? Queued : null;
         }
+    }
+
+    private static RequestEffects EffectsOf(in Arguments request)
+    {
+        Span<char> buffer = stackalloc char[32];
+        if (!Encoding.Latin1.TryGetChars(request[0], buffer, out var length))
+            return RequestEffects.Unrepeatable;
+        if (ReadingCommands.Names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(buffer[..length]))
+            return RequestEffects.Reads;
+        return RepeatableWrites.Rules.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(buffer[..length], out var rule) ? rule.EffectsOf(request) : RequestEffects.Unrepeatable;
     }
 }

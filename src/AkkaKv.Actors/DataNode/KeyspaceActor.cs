@@ -419,7 +419,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             Self.Tell(LookAtFence.Instance, ActorRefs.NoSender);
         }
 
-        _engine.Slots.Learn(view, Environment.TickCount64, _turn.NowMs);
+        _engine.Slots.Learn(view, _engine.Server.TimestampNanoseconds / 1_000_000, _turn.NowMs);
         _mover?.ShardsChanged(isNewMap);
     }
 
@@ -437,7 +437,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         Log = _log,
         Traffic = _traffic,
         Streams = _streams,
-        HasQuorum = () => _replication.Quorum.IsOn,
+        Quorum = _replication.Quorum,
         Tls = () => _replication.OutgoingTls,
         Credentials = () => _replication.Credentials,
         Ask = (change, attempt) => _node.Tell(new SlotChangeAsked(change, attempt), Self),

@@ -176,6 +176,12 @@ internal sealed class ServerControl(
     /// <inheritdoc/>
     public void CancelSlotMoves() => Mover?.Cancel();
 
+    /// <inheritdoc/>
+    public void CancelSlotMove(int slot) => Mover?.Cancel(slot);
+
+    /// <inheritdoc/>
+    public string? MoveRefusal => Mover?.Refusal;
+
     /// <summary>Loads the append-only file in the place of the data.</summary>
     public Func<string?> LoadAof { get; set; } = () => null;
 

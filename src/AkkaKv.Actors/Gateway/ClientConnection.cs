@@ -200,14 +200,14 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
     }
 
     /// <summary>
-    /// On the keyspace's turn: nobody knows whether a majority has what the waiting replies are about. Behind EXEC, and where it waits for work (BLPOP), the client is disconnected instead of told: workers end at
-    /// such an error, and go on after a disconnect. So it is when the connection ends anyway, and repeating the request would do no harm.
+    /// On the keyspace's turn: nobody knows whether a majority has what the waiting replies are about. Libraries send their requests again after a disconnect, so the client is told, unless all of them may be
+    /// repeated. Then it is disconnected behind EXEC and where it waits for work (BLPOP), because workers end at such an error; and also when the connection ends anyway.
     /// </summary>
     /// <param name="endsAnyway">Whether the connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
-        if (Session.LastCommand is { } last
-            && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !Session.IsRouted && _batch.Count == 1 && RepeatableCommands.Has(last))))
+        if (Session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
+            && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !Session.IsRouted && _batch.Count == 1 && last.IsAboutData)))
             _held?.Drop();
         else
             FailHeld(CommitGate.UnknownOutcome);
@@ -383,6 +383,8 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         var before = turn.Commits.Place;
         var since = _batch.Count - first > RequestsBetweenLooks ? Stopwatch.GetTimestamp() : 0;
         session.HasTouchedData = false;
+        if (first == 0)
+            session.Effects = RequestEffects.None;
         while (_next < _batch.Count)
         {
             if (_next - first >= RequestsBetweenLooks && (_next - first) % RequestsBetweenLooks == 0 && Stopwatch.GetElapsedTime(since) >= TurnMax)

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Akka.Actor;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands;
@@ -18,9 +20,11 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
 
     private const long UnsentBytesMax = 1024 * 1024;
 
-    /// <summary>So much may be written to the slots while their keys are copied. It is kept until then.</summary>
-    private const long StreamBytesMax = 2L * 1024 * 1024 * 1024;
+    private const long StreamBytesFloor = 64L * 1024 * 1024;
+    private const long StreamBytesCeiling = 2L * 1024 * 1024 * 1024;
 
+    private string? _probeKey;
+    private long _answered;
     private SlotDump? _dump;
     private SlotStream? _stream;
     private long _sentCommands;
@@ -30,8 +34,14 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     /// <summary>Commands up to the last one of the copy. Each of these may bring hundreds of keys or elements.</summary>
     private long _sentWithCopy;
 
-    /// <summary>Commands that the new master has not answered.</summary>
-    public long Unanswered => _sentCommands - link.ReplyCount;
+    /// <summary>Commands that the new master had not answered at the last <see cref="TakeReplies"/>.</summary>
+    public long Unanswered => _sentCommands - _answered;
+
+    /// <summary>Commands that the target has yet to execute, sent or not.</summary>
+    public long Backlog => Unanswered + _stream!.CommandCount - _streamed;
+
+    /// <summary>The reply to the last <see cref="Ask"/>, as RESP, once nothing is <see cref="Unanswered"/>.</summary>
+    public string Answer => link.Replies.Kept;
 
     /// <summary>What waits to be sent.</summary>
     public long UnsentBytes => (_stream?.Output.Length ?? 0) + link.UnsentBytes;
@@ -43,23 +53,46 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
     /// <summary>Whether more was written to the slots than can be kept while they are copied.</summary>
-    public bool IsOverrun => _stream!.Output.Length > StreamBytesMax;
+    public bool IsOverrun => _stream!.Output.Length > StreamBytesMax(host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
     /// <summary>Whether the new master can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
     /// <summary>Whether the new master has nearly everything, so that it can have the rest within a moment.</summary>
-    public bool IsNearlyLevel => link.ReplyCount >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+    public bool IsNearlyLevel => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+
+    /// <summary>How much may be written to the slots while their keys are copied. It is kept in memory until then, outside of what <c>maxmemory</c> counts.</summary>
+    /// <param name="maxMemory">The setting; 0: no limit.</param>
+    /// <param name="systemMemory">The memory of the machine, or of the container.</param>
+    public static long StreamBytesMax(long maxMemory, long systemMemory) =>
+        Math.Clamp((maxMemory > 0 ? Math.Min(maxMemory, systemMemory) : systemMemory) / 4, StreamBytesFloor, StreamBytesCeiling);
 
     /// <summary>Whether this connection and copy are still good for something; the reason if not.</summary>
     public bool IsUsable(out string reason)
     {
-        reason = link.IsClosed ? "the connection to the new master has ended" : _stream is { IsBroken: true } ? "all keys were removed meanwhile" : "";
+        reason = link.IsClosed ? "the connection to the target has ended" : _stream is { IsBroken: true } ? "a database was flushed or swapped meanwhile" : "";
         return reason.Length == 0;
     }
 
-    /// <summary>The first error of the new master since the last time it was taken; null: there was none.</summary>
-    public string? TakeError() => link.TakeError();
+    /// <summary>Counts the replies that have come. Returns the first error among the new ones; null: there was none.</summary>
+    public string? TakeReplies()
+    {
+        (_answered, var error) = link.Replies.Take();
+        return error;
+    }
+
+    /// <summary>Sends a request whose reply is wanted as <see cref="Answer"/>.</summary>
+    public void Ask(params ReadOnlySpan<string> request)
+    {
+        link.Replies.Keep(_sentCommands + 1);
+        Send(request);
+    }
+
+    /// <summary>
+    /// Sends a write that changes nothing. Only a master that serves accepts it, and with a quorum it answers when a majority has all that came before. IMPORTSLOTS alone proves neither, and is all
+    /// that the target gets of slots without keys.
+    /// </summary>
+    public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request.</summary>
     public void Send(params ReadOnlySpan<string> request)
@@ -75,7 +108,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
             return false;
-        SendWhatIsCommon();
+        SendWhatIsCommon(replacesFunctions: false);
         host.Engine.Propagation.ForgetSelectedDatabase();
         _stream = new SlotStream(host.Engine, move);
         var isMoving = new bool[KeySlot.Count];
@@ -112,6 +145,14 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         return true;
     }
 
+    /// <summary>Sends all that the target lacks, when nothing is written to the slots any more.</summary>
+    public void SendRest()
+    {
+        SendWrites(everything: true);
+        if (_stream!.TakeFunctionChange())
+            SendWhatIsCommon(replacesFunctions: true);
+    }
+
     /// <summary>Takes a piece of what is propagated here.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _stream?.Append(bytes);
 
@@ -128,7 +169,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     }
 
     /// <summary>All shards have the same scripts, functions, users and settings; one that is new has none yet.</summary>
-    private void SendWhatIsCommon()
+    private void SendWhatIsCommon(bool replacesFunctions)
     {
         var engine = host.Engine;
         var output = new OutputBuffer();
@@ -136,6 +177,8 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
             Write("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script);
         if (engine.Cluster!.View.Map is { } map && !map.HasSlots(map.IndexOf(move.To)))
         {
+            if (replacesFunctions)
+                Write("FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
             foreach (var library in engine.GetFunctionLibraries())
                 Write("FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), library);
             foreach (var request in engine.GetShardSettings())
@@ -148,6 +191,18 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         {
             RequestWriter.Write(output, new OwnedArguments(request).View);
             _sentCommands++;
+        }
+    }
+
+    /// <summary>A key of the moving slots that does not exist: its name has the move's random id.</summary>
+    private string FindProbeKey()
+    {
+        Span<byte> tag = stackalloc byte[16];
+        for (var number = 0; ; number++)
+        {
+            number.TryFormat(tag, out var length, provider: CultureInfo.InvariantCulture);
+            if (move.Has(KeySlot.Of(tag[..length])))
+                return $"{{{Encoding.ASCII.GetString(tag[..length])}}}{move.Id}";
         }
     }
 

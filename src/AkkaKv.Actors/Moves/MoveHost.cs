@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.DataNode;
+using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
@@ -23,8 +24,13 @@ internal sealed class MoveHost
     /// <summary>What is propagated.</summary>
     public required WriteStreams Streams { get; init; }
 
-    /// <summary>Whether replies of a master say that a majority has what they are about.</summary>
-    public required Func<bool> HasQuorum { get; init; }
+    /// <summary>The node's part in the quorum of its shard.</summary>
+    public required ShardQuorum Quorum { get; init; }
+
+    /// <summary>The term in which this node serves as the master, always 0 without a quorum; null: it does not serve at this moment.</summary>
+    public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
+        : !Quorum.IsOn ? 0
+        : Quorum.AnswerableOffset >= 0 ? Quorum.Standing.Epoch : null;
 
     /// <summary>The certificates for links to other nodes; null: without TLS.</summary>
     public required Func<TlsContext?> Tls { get; init; }
@@ -47,7 +53,7 @@ internal sealed class MoveHost
     public required Action<ShardLoad> TellLoad { get; init; }
 
     /// <summary>Called when a move is over.</summary>
-    public Action Ended { get; set; } = () => { };
+    public Action<SlotTransfer> Ended { get; set; } = _ => { };
 
     /// <summary>The time, Unix milliseconds.</summary>
     public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;

@@ -38,7 +38,7 @@ internal static class RoleRequest
         MoveLink? link = null;
         link = new MoveLink(await Connector.ConnectAsync(master.Host, master.Port, host.Tls()).ConfigureAwait(false), host.Traffic, () =>
         {
-            if (link is { IsClosed: true } || link?.ReplyCount >= requests.Length)
+            if (link is { IsClosed: true } || link?.Replies.Count >= requests.Length)
                 answered.TrySetResult();
         });
         try
@@ -46,7 +46,7 @@ internal static class RoleRequest
             link.StartReceiving();
             link.Send(output);
             await answered.Task.WaitAsync(AnswerMax).ConfigureAwait(false);
-            return link.TakeError();
+            return link.Replies.Take().Error;
         }
         finally
         {

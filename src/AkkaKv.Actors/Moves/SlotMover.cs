@@ -14,6 +14,7 @@ internal sealed class SlotMover
 
     private readonly MoveHost _host;
     private readonly ShareGiver _giver;
+    private readonly TargetBackOff _backOff = new();
     private readonly List<SlotMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
     private long _askAt;
@@ -25,7 +26,7 @@ internal sealed class SlotMover
     {
         _host = host;
         _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
-        host.Ended = () => host.Later(0, BeginNext);
+        host.Ended = OnEnded;
     }
 
     /// <summary>The moves that were begun, the newest one first.</summary>
@@ -37,18 +38,27 @@ internal sealed class SlotMover
 
     private SlotTransfer? Current => _transfers.Count > 0 && !_transfers[^1].IsOver ? _transfers[^1] : null;
 
-    /// <summary>The version of the slot map, while this is a master that moves nothing.</summary>
-    private long? VersionAtRest => _host.Engine.Replication.IsReplica || Current is not null ? null : Cluster.View.Map?.Version;
+    /// <summary>The version of the slot map, while this is a master that serves and moves nothing.</summary>
+    private long? VersionAtRest => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
+
+    /// <summary>Why this master gives no slots away; null: it does, or a move can wait for the lease that is about to come.</summary>
+    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
 
     /// <summary>Whether a slot is on its way, or waits for its turn.</summary>
     public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(move => move.Has(slot));
 
     /// <summary>The shard shall have no slots any more, or its share again.</summary>
-    public void Leave(bool leaves) => (_isLeaving, _loadAt) = (leaves, 0);
+    public void Leave(bool leaves)
+    {
+        (_isLeaving, _loadAt) = (leaves, 0);
+        _backOff.Clear();
+    }
 
     /// <summary>Begins to move slots to other shards. Returns why it cannot, or null.</summary>
     public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false)
     {
+        if (Refusal is { } refusal)
+            return refusal;
         var isTaken = new bool[KeySlot.Count];
         foreach (var (slots, shardName) in wanted)
         {
@@ -71,7 +81,7 @@ internal sealed class SlotMover
             if (joinsWaiting && _waiting.FindIndex(move => move.To == shardName) is var index and >= 0)
                 _waiting[index] = _waiting[index] with { Slots = SlotRange.Join([.. _waiting[index].Slots, .. slots]) };
             else
-                _waiting.Add(new SlotMove(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)), Cluster.ShardName, shardName, slots));
+                _waiting.Add(new SlotMove(NewId(), Cluster.ShardName, shardName, slots));
         }
 
         BeginNext();
@@ -84,7 +94,7 @@ internal sealed class SlotMover
     /// <summary>The sentinels want the load to be even: a part of this master's slots goes to another shard.</summary>
     public void GiveAway(ShareToMove share, long mapVersion)
     {
-        if (share.From == Cluster.ShardName && mapVersion == VersionAtRest)
+        if (share.From == Cluster.ShardName && mapVersion == VersionAtRest && _backOff.Allows(share.To, Now))
             _giver.Give(share, mapVersion);
     }
 
@@ -93,6 +103,19 @@ internal sealed class SlotMover
     {
         _waiting.Clear();
         Current?.Cancel();
+    }
+
+    /// <summary>Keeps one slot here, unless its move is being decided. The other slots of its move begin anew without it.</summary>
+    public void Cancel(int slot)
+    {
+        if (Current is { } current && current.Move.Has(slot) && current.Cancel())
+            _waiting.Insert(0, current.Move with { Id = NewId() });
+        var index = _waiting.FindIndex(move => move.Has(slot));
+        if (index < 0)
+            return;
+        _waiting[index] = _waiting[index] with { Slots = [.. _waiting[index].Slots.SelectMany(range => range.Without([new SlotRange(slot, slot)]))] };
+        if (_waiting[index].Slots.Count == 0)
+            _waiting.RemoveAt(index);
     }
 
     /// <summary>The slot map or a shard's master may be another one.</summary>
@@ -124,6 +147,17 @@ internal sealed class SlotMover
         Current?.Tick();
         if (Now >= _askAt)
             EndMovesLeftBehind();
+    }
+
+    private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20));
+
+    private void OnEnded(SlotTransfer transfer)
+    {
+        if (transfer.HasFailed)
+            _backOff.Failed(transfer.Move.To, Now);
+        else if (transfer.HasSucceeded)
+            _backOff.Succeeded(transfer.Move.To);
+        _host.Later(0, BeginNext);
     }
 
     private void BeginNext()

@@ -16,6 +16,9 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="engine">The engine.</param>
 internal sealed class SlotCheck(CommandEngine engine)
 {
+    /// <summary>A script counts even if it only reads: the slot's next master may have accepted writes already.</summary>
+    private const CommandFlags UsesUnnamedKeys = CommandFlags.Write | CommandFlags.RunsScript;
+
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
     /// <summary>The request has keys of different slots.</summary>
@@ -95,7 +98,7 @@ internal sealed class SlotCheck(CommandEngine engine)
             return Moved(cluster, slots.Foreign);
         }
 
-        if (cluster.MayAwaitAny && cluster.IsAwaited(slots.First, engine.Server.TimestampNanoseconds / 1_000_000) && !engine.Replication.IsReplica)
+        if (IsAwaited(cluster, slots.First) && !engine.Replication.IsReplica)
         {
             return Awaited;
         }
@@ -111,7 +114,7 @@ internal sealed class SlotCheck(CommandEngine engine)
     }
 
     /// <summary>
-    /// Whether a request has to wait because a slot of its keys is just given to or taken from another shard. So does what may change keys without naming them.
+    /// Whether a request has to wait because a slot of its keys is just given to or taken from another shard. So does what may use keys without naming them, alone or in a transaction.
     /// </summary>
     public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
@@ -121,7 +124,12 @@ internal sealed class SlotCheck(CommandEngine engine)
         }
 
         SlotSum slots = Sum(cluster, session, row, request);
-        return slots.IsHeld || (slots.First < 0 && (flags & CommandFlags.Write) != 0);
+        if (slots.IsHeld || (slots.First < 0 && (flags & UsesUnnamedKeys) != 0))
+        {
+            return true;
+        }
+
+        return row == engine.ExecRow && session.Transaction is { } transaction && HasUnnamedKeys(cluster, transaction);
     }
 
     /// <summary>Why a script may not use a key; empty: it may.</summary>
@@ -153,6 +161,11 @@ internal sealed class SlotCheck(CommandEngine engine)
             return "ERR Script attempted to access keys that do not hash to the same slot"u8;
         }
 
+        if (!engine.Replication.IsReplica && (slots.IsHeld || IsAwaited(cluster, slots.First)))
+        {
+            return "ERR Script attempted to access an undeclared key whose slot is changing its shard"u8;
+        }
+
         slot = slots.First;
         return default;
     }
@@ -164,6 +177,11 @@ internal sealed class SlotCheck(CommandEngine engine)
         Add(ref slots, row, request);
         return slots.First;
     }
+
+    private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>
+        transaction.Commands.Any(queued => queued.Row.Has(UsesUnnamedKeys) && SlotOf(cluster, queued.Row, queued.Arguments.View) < 0);
+
+    private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
     /// <summary>A router sends a transaction again as a whole if its slots have moved, so it has to hear of that at EXEC alone.</summary>
     private bool IsJudgedLater(ClientSession session, CommandRow row) =>

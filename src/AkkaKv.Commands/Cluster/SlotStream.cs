@@ -24,6 +24,7 @@ public sealed class SlotStream
     private byte[] _bytes = new byte[4096];
     private int _length;
     private int _database;
+    private bool _areFunctionsChanged;
 
     /// <summary>Begins; the next propagated command has to be preceded by SELECT.</summary>
     public SlotStream(CommandEngine engine, SlotMove move)
@@ -47,6 +48,14 @@ public sealed class SlotStream
 
     /// <summary>Keys were changed that no command has named (FLUSHALL, SWAPDB): the move has to begin anew.</summary>
     public bool IsBroken { get; private set; }
+
+    /// <summary>Whether a function library was loaded or removed since this was asked last.</summary>
+    public bool TakeFunctionChange()
+    {
+        bool areChanged = _areFunctionsChanged;
+        _areFunctionsChanged = false;
+        return areChanged;
+    }
 
     /// <summary>Takes a piece of what is propagated.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
@@ -116,6 +125,12 @@ public sealed class SlotStream
 
         if (CommandTable.Default.FindForCall(request) is not { } row)
         {
+            return Concern.None;
+        }
+
+        if (row.Parent?.Name == "function")
+        {
+            _areFunctionsChanged = true;
             return Concern.None;
         }
 

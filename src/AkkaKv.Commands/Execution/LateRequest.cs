@@ -49,5 +49,8 @@ public sealed class LateRequest
 
     internal ClientSession Session { get; }
 
+    /// <summary>What the request does to data, with its transaction.</summary>
+    internal RequestEffects Effects { get; init; }
+
     internal void GiveUp() => _unwanted.Cancel();
 }

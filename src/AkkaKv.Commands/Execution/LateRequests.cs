@@ -48,7 +48,13 @@ internal sealed class LateRequests(CommandEngine engine)
     /// <summary>Sends a request to the successor, and lets its client wait for the answer.</summary>
     public void PassOn(ClientSession session, in Arguments request)
     {
-        var late = new LateRequest(session, request);
+        RequestEffects effects = RepeatableCommands.EffectsOf(session.LastCommand!, request, isInTransaction: false);
+        foreach (QueuedCommand queued in session.Transaction?.Commands ?? [])
+        {
+            effects |= RepeatableCommands.EffectsOf(queued.Row, queued.Arguments.View, isInTransaction: true);
+        }
+
+        var late = new LateRequest(session, request) { Effects = effects };
         Waiting++;
         engine.Block(session, new BlockedBySuccessor(late) { DeadlineMs = long.MaxValue });
         engine.Server.PassOn(late);
@@ -79,7 +85,7 @@ internal sealed class LateRequests(CommandEngine engine)
                 return;
             }
         }
-        else if (reply.IsEmpty && wasSent && session.LastCommand is { } last && last != engine.ExecRow && !RepeatableCommands.Has(last))
+        else if (reply.IsEmpty && wasSent && late.Effects == RequestEffects.Unrepeatable)
         {
             session.Reply.Error("UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed"u8);
         }

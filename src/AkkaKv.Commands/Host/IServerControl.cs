@@ -132,6 +132,14 @@ public interface IServerControl
     /// <param name="joinsWaiting">They may go together with others that wait for their turn.</param>
     string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) => "ERR This host moves no slots";
 
+    /// <summary>The error for a request to give slots away, if this master cannot; else null.</summary>
+    string? MoveRefusal => null;
+
+    /// <summary>Keeps one slot at this master, unless its move is being decided. Other slots go on moving.</summary>
+    void CancelSlotMove(int slot)
+    {
+    }
+
     /// <summary>Whether a slot of this master is on its way to another shard, or is going to be.</summary>
     bool IsMoving(int slot) => false;
 

@@ -11,4 +11,8 @@ namespace AkkaKv.Commands.Host;
 /// <param name="KeysSent">Keys that the other shard was sent.</param>
 /// <param name="BytesLeft">What it was not sent yet.</param>
 /// <param name="PauseMs">How long requests for the slots had to wait at the end.</param>
-public sealed record SlotMoveReport(SlotMove Move, long CreatedAtMs, long ChangedAtMs, string State, string Message, long KeysSent, long BytesLeft, long PauseMs);
+public sealed record SlotMoveReport(SlotMove Move, long CreatedAtMs, long ChangedAtMs, string State, string Message, long KeysSent, long BytesLeft, long PauseMs)
+{
+    /// <summary>Whether it is still open if the target accepts this node's login and has room for the keys.</summary>
+    public bool IsBeingChecked { get; init; }
+}

@@ -139,6 +139,9 @@ public sealed class ClientSession
     /// <summary>Whether something was executed whose reply may tell of data; a refusal tells of nothing. The host sets it back.</summary>
     public bool HasTouchedData { get; set; }
 
+    /// <summary>What the commands executed since the host set this back have done to data.</summary>
+    public RequestEffects Effects { get; set; }
+
     /// <summary>The open transaction; null outside one.</summary>
     public Transaction? Transaction { get; internal set; }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
@@ -23,6 +24,7 @@ public sealed class CommandRow
         Since = since;
         _flags = flags;
         Handler = handler;
+        RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
         IsAboutData = name == "exec" || (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
     }
 
@@ -46,6 +48,9 @@ public sealed class CommandRow
 
     /// <summary>Whether its reply may tell of data: those of a shard with a quorum wait until a majority has what they tell of.</summary>
     public bool IsAboutData { get; }
+
+    /// <summary>Of a write: with which options it may run twice.</summary>
+    internal RepeatRule RepeatRule { get; }
 
     /// <summary>The group under which it is documented.</summary>
     public CommandGroup Group { get; private set; }

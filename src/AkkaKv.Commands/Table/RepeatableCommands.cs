@@ -1,17 +1,24 @@
-using System.Collections.Frozen;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>
-/// Commands that leave the same data when they are executed twice in a row, whatever their options. A client library may send one of them again after a lost connection, as many do by themselves.
-/// </summary>
+/// <summary>Which requests a client library may send again after a lost connection, as many do by themselves.</summary>
 public static class RepeatableCommands
 {
-    /// <summary>Those that write. ZADD, which can add to a score, is none of them.</summary>
-    internal static FrozenSet<string> Writing { get; } = (
-        "copy del expire expireat geoadd getex hdel hmset hset hsetnx lset mset msetnx persist pexpire pexpireat pfadd psetex sadd set setbit setex setnx setrange srem unlink xack xdel zrem "
-        + "zremrangebylex zremrangebyscore").Split(' ').ToFrozenSet();
+    /// <summary>Whether the command may be repeated whatever its options are.</summary>
+    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == RepeatRule.Always;
 
-    /// <summary>Whether it is one, or only reads.</summary>
-    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || Writing.Contains(command.Name);
+    /// <summary>
+    /// What a request does to data. EXEC does nothing itself. A worker that waits for work (BLPOP) cannot learn what it has taken from an error either, so asking again costs it nothing more.
+    /// </summary>
+    internal static RequestEffects EffectsOf(CommandRow command, in Arguments request, bool isInTransaction)
+    {
+        if (command.Has(CommandFlags.ReadOnly))
+        {
+            return RequestEffects.Reads;
+        }
+
+        bool writes = command.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) && (isInTransaction || !command.Has(CommandFlags.Blocking));
+        return writes ? command.RepeatRule.EffectsOf(request) : RequestEffects.None;
+    }
 }

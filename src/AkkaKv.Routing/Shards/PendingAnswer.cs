@@ -43,6 +43,9 @@ internal sealed class PendingAnswer
     /// <summary>How the parts become one.</summary>
     public JoinBy Join { get; private set; }
 
+    /// <summary>Whether the request changes something, so that one shard's refusal does not say what became of all of it. Set after each beginning in parts.</summary>
+    public bool Changes { get; set; }
+
     /// <summary>See <see cref="ReplyJoin.Write"/>.</summary>
     public IReadOnlyList<int[]>? Places { get; private set; }
 
@@ -108,7 +111,7 @@ internal sealed class PendingAnswer
         if (Cursor is { } cursor)
             cursor.At.WriteReply(reply, cursor.Map()!, Early);
         else
-            ReplyJoin.Write(Join, _parts!, Places, Early);
+            ReplyJoin.Write(Join, _parts!, Places, Changes, Early);
         End();
     }
 

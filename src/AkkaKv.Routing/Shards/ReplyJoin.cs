@@ -8,12 +8,15 @@ namespace AkkaKv.Routing.Shards;
 /// <summary>Makes one reply of those of several shards.</summary>
 internal static class ReplyJoin
 {
+    private static readonly string[] ReasonEnds = [". Nothing was", "; nothing was", "; the command was not", ", the command was not", "\r\n"];
+
     /// <summary>Writes the reply.</summary>
     /// <param name="by">How.</param>
     /// <param name="replies">One whole reply of each shard.</param>
     /// <param name="places">Of <see cref="JoinBy.Values"/>: where in the request the keys stood that each shard was asked for, counted from 0.</param>
+    /// <param name="changes">Whether the request changes something.</param>
     /// <param name="output">Receives it.</param>
-    public static void Write(JoinBy by, IReadOnlyList<byte[]> replies, IReadOnlyList<int[]>? places, OutputBuffer output)
+    public static void Write(JoinBy by, IReadOnlyList<byte[]> replies, IReadOnlyList<int[]>? places, bool changes, OutputBuffer output)
     {
         var firstError = replies.FirstOrDefault(IsError);
         if (by == JoinBy.OneSucceeds)
@@ -24,7 +27,7 @@ internal static class ReplyJoin
 
         if (firstError is not null)
         {
-            output.Write(firstError);
+            output.Write(changes && !replies.All(IsRefusal) ? PartlyExecuted(replies) : firstError);
             return;
         }
 
@@ -58,6 +61,19 @@ internal static class ReplyJoin
     }
 
     private static bool IsError(byte[] reply) => reply[0] is (byte)'-' or (byte)'!';
+
+    /// <summary>Whether a shard says that it has executed nothing.</summary>
+    private static bool IsRefusal(byte[] reply) =>
+        IsError(reply) && !reply.AsSpan().StartsWith("-UNKNOWNOUTCOME"u8) && !reply.AsSpan().StartsWith("-MISCONF The command was executed"u8);
+
+    /// <summary>The error for a change that took effect at a shard, or may have. It quotes a refusal without the sentence that nothing was executed.</summary>
+    private static byte[] PartlyExecuted(IReadOnlyList<byte[]> replies)
+    {
+        if (replies.FirstOrDefault(IsRefusal) is not { } refusal)
+            return replies.First(IsError);
+        var reason = Encoding.UTF8.GetString(refusal.AsSpan(1)).Split(ReasonEnds, StringSplitOptions.None)[0];
+        return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {reason}\r\n");
+    }
 
     private static bool IsNull(byte[] reply) => reply[0] == '_' || reply.AsSpan().StartsWith("$-1"u8);
 

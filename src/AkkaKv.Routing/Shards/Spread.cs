@@ -25,7 +25,7 @@ public enum SpreadTo
     Nowhere,
 }
 
-/// <summary>How one reply is made of those of several shards. An error of one of them is the reply, unless one success is enough.</summary>
+/// <summary>How one reply is made of those of several shards. An error of one of them is the reply, unless one success is enough or another shard may have changed something.</summary>
 public enum JoinBy
 {
     /// <summary>There is one reply.</summary>
@@ -64,6 +64,9 @@ public sealed record Spread(SpreadTo To, JoinBy Join)
     /// <summary>Whether it may go over a connection that several clients use.</summary>
     public SharedUse Use { get; private init; }
 
+    /// <summary>Whether a command that goes to several shards changes something there.</summary>
+    public bool Changes { get; private init; }
+
     /// <summary>How most commands are treated.</summary>
     public static readonly Spread Usual = new(SpreadTo.OneShard, JoinBy.Nothing);
 
@@ -72,9 +75,10 @@ public sealed record Spread(SpreadTo To, JoinBy Join)
     /// </summary>
     private static readonly FrozenDictionary<string, Spread> Others = new (string Names, Spread Spread)[]
     {
-        ("del exists touch unlink", new(SpreadTo.Parts, JoinBy.Sum)),
+        ("exists touch", new(SpreadTo.Parts, JoinBy.Sum)),
+        ("del unlink", new(SpreadTo.Parts, JoinBy.Sum) { Changes = true }),
         ("mget", new(SpreadTo.Parts, JoinBy.Values)),
-        ("mset", new(SpreadTo.Parts, JoinBy.AllSucceed)),
+        ("mset", new(SpreadTo.Parts, JoinBy.AllSucceed) { Changes = true }),
         ("dbsize slowlog|len", new(SpreadTo.EveryShard, JoinBy.Sum)),
         ("keys", new(SpreadTo.EveryShard, JoinBy.Elements)),
         ("randomkey", new(SpreadTo.EveryShard, JoinBy.AnyValue)),
@@ -87,7 +91,7 @@ public sealed record Spread(SpreadTo To, JoinBy Join)
         (
             "flushall flushdb swapdb script|load script|flush function|load function|delete function|flush function|restore config|set config|resetstat config|rewrite memory|purge slowlog|reset "
             + "latency|reset acl|setuser acl|deluser acl|load acl|save client|pause client|unpause save bgsave bgrewriteaof",
-            new(SpreadTo.EveryShard, JoinBy.AllSucceed)),
+            new(SpreadTo.EveryShard, JoinBy.AllSucceed) { Changes = true }),
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Spread))).ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>What becomes of the command of this full name, in lower case: <c>get</c>, <c>script|load</c>.</summary>

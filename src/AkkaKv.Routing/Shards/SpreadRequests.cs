@@ -24,10 +24,10 @@ internal sealed class SpreadRequests(ShardedSession session, ShardedReplies repl
                 break;
             case SpreadTo.EveryShard:
                 session.TalkToAll(map);
-                SendToKnown(spread.Join, request, map);
+                SendToKnown(spread, request, map);
                 break;
             case SpreadTo.KnownShards when session.KnownShards.Any():
-                SendToKnown(spread.Join, request, map);
+                SendToKnown(spread, request, map);
                 break;
             case SpreadTo.Cursor when request.Count > 1 && ShardCursor.TryParse(request[1], map, out var cursor):
                 Scan(request, cursor, map);
@@ -75,17 +75,19 @@ internal sealed class SpreadRequests(ShardedSession session, ShardedReplies repl
             answer.Begin(isMuted: false, parts.Count, spread.Join, places);
         }
 
+        answer.Changes = spread.Changes;
         var number = 0;
         foreach (var (shard, part) in parts)
             session.Send(shard, new OwnedArguments([.. part.Arguments]).View, answer, number++, spread.Use);
     }
 
-    private void SendToKnown(JoinBy join, in Arguments request, SlotMap map)
+    private void SendToKnown(Spread spread, in Arguments request, SlotMap map)
     {
         int[] shards = [.. session.KnownShards.Where(map.IsInUse)];
         if (shards.Length == 0)
             shards = [session.HomeShard];
-        var answer = session.Expect(shards.Length, join);
+        var answer = session.Expect(shards.Length, spread.Join);
+        answer.Changes = spread.Changes;
         if (RequestKinds.Of(request).Waits())
             replies.Awaited = answer;
         for (var i = 0; i < shards.Length; i++)

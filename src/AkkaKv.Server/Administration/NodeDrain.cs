@@ -82,8 +82,9 @@ internal sealed class NodeDrain(AdminSession session)
         session.Say($"The shard of {master.Address} gives its {master.SlotCount} slots ({size}) to the shards that have fewest and are not pinned.");
         if (!session.MayChange())
             return;
+        HashSet<string> earlier = [.. (await MovesAsync(master.Address).ConfigureAwait(false)).Items.Select(move => move.Field("name"))];
         await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "ON").ConfigureAwait(false);
-        if (!await session.FollowAsync(() => ProgressAsync(master.Address)).ConfigureAwait(false))
+        if (!await session.FollowAsync(() => ProgressAsync(master.Address, earlier)).ConfigureAwait(false))
         {
             await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
             throw new AdminException("No more slots move, and the shard keeps those that are left. The other shards may be pinned, or one of them has no master.");
@@ -91,16 +92,23 @@ internal sealed class NodeDrain(AdminSession session)
         session.Say($"The shard has no slots any more. {string.Join(", ", shard.Select(one => one.Address))} can be stopped.");
     }
 
-    private async Task<string?> ProgressAsync(HostPort master)
+    private async Task<string?> ProgressAsync(HostPort master, HashSet<string> earlierMoves)
     {
         ListedNode node = await ListedNode.AskItselfAsync(session, master).ConfigureAwait(false);
         if (!node.IsMaster)
             throw new AdminException("The shard has another master now, and keeps the slots that are left. Run the command again.");
         if (node.SlotCount == 0)
             return null;
-        RespValue moves = await session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS").ConfigureAwait(false);
-        return $"{node.SlotCount} slots left{(moves.Items is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualMove.Progress(newest)}" : "")}";
+        RespValue[] moves = [.. (await MovesAsync(master).ConfigureAwait(false)).Items.Where(move => !earlierMoves.Contains(move.Field("name")))];
+        if (Array.Find(moves, move => move.Field("state") == "failed") is { } failed)
+        {
+            await session.CallAsync(master, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
+            throw new AdminException($"The shard keeps {node.SlotCount} slots, because a move has failed: {failed.Field("message")}");
+        }
+        return $"{node.SlotCount} slots left{(moves is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualMove.Progress(newest)}" : "")}";
     }
+
+    private Task<RespValue> MovesAsync(HostPort master) => session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS");
 
     private async Task<Dictionary<string, string>> InfoAsync(ListedNode node, string section) =>
         (await session.CallAsync(node.Address, "INFO", section).ConfigureAwait(false)).InfoFields();

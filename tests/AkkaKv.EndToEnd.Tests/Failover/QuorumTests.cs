@@ -55,6 +55,34 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    public async Task A_transaction_that_no_majority_confirms_ends_the_connection_only_if_it_may_be_repeated()
+    {
+        using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.replication.quorum.reply-timeout=1s"]);
+        int master = await cluster.MasterPortAsync();
+        using RespConnection adding = await RespConnection.OpenAsync(master);
+        using RespConnection setting = await RespConnection.OpenAsync(master);
+        await Eventually.TrueAsync("a write", async () => (await adding.CallAsync("SET", "counter", "0")).Text == "OK");
+        foreach ((RespConnection client, string command) in ((RespConnection, string)[])[(adding, "INCRBY"), (setting, "SET")])
+        {
+            await client.CallAsync("MULTI");
+            await client.CallAsync(command, "counter", "1");
+        }
+
+        int[] replicas = await Task.WhenAll(cluster.DataPorts.Where(port => port != master).Select(LocalCluster.ProcessIdAsync));
+        Array.ForEach(replicas, replica => TestProcess.Signal(replica, "STOP"));
+        try
+        {
+            await setting.SendAsync("EXEC");
+            Assert.StartsWith("UNKNOWNOUTCOME", (await adding.CallAsync("EXEC")).Text, StringComparison.Ordinal);
+            await Eventually.TrueAsync("the end of the connection", () => Task.FromResult(setting.HasEnded));
+        }
+        finally
+        {
+            Array.ForEach(replicas, replica => TestProcess.Signal(replica, "CONT"));
+        }
+    }
+
+    [Fact]
     public async Task When_a_majority_has_lost_its_data_nobody_leads_before_a_user_accepts_that()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.persistence.appendonly=off"]);

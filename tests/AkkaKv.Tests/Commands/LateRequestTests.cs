@@ -147,6 +147,7 @@ public sealed class LateRequestTests : IDisposable
     [InlineData("INCR counter", true, "(error) UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed")]
     [InlineData("INCR counter", false, null)]
     [InlineData("SADD set member", true, null)]
+    [InlineData("SET lock id NX", true, "(error) UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed")]
     public void Without_an_answer_nobody_is_led_to_repeat_what_adds_up(string request, bool wasSent, string? expected)
     {
         HandOver();

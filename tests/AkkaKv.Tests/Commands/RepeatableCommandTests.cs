@@ -1,11 +1,12 @@
 using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
 public sealed class RepeatableCommandTests
 {
-    public static TheoryData<string> Writing => [.. RepeatableCommands.Writing];
+    public static TheoryData<string> Writing => [.. RepeatableWrites.Rules.Keys];
 
     [Theory]
     [MemberData(nameof(Writing))]
@@ -22,6 +23,36 @@ public sealed class RepeatableCommandTests
     }
 
     [Theory]
+    [InlineData("SET k v", true)]
+    [InlineData("SET k v EX 10", true)]
+    [InlineData("SET k v NX", false)]
+    [InlineData("SET k v GET", false)]
+    [InlineData("SET k v NX GET", false)]
+    [InlineData("SET k v PX 10 NX", false)]
+    [InlineData("SETNX k v", false)]
+    [InlineData("HSETNX k f v", false)]
+    [InlineData("MSETNX k v", false)]
+    [InlineData("SETBIT k 1 1", false)]
+    [InlineData("EXPIRE k 10", true)]
+    [InlineData("EXPIRE k 10 NX", false)]
+    [InlineData("ZADD k INCR 1 m", false)]
+    [InlineData("MULTI;ZADD k 1.5 m;HSET h f v;EXEC", true)]
+    [InlineData("MULTI;SET k v;INCR n;EXEC", false)]
+    [InlineData("MULTI;GET k;DEL k;EXEC", false)]
+    [InlineData("MULTI;BLPOP k 0;EXEC", false)]
+    [InlineData("BLPOP k 0", true)]
+    [InlineData("INCR n;BLPOP k 0", false)]
+    public void Requests_may_be_repeated_only_if_none_of_them_adds_up_or_decides_something(string requests, bool isRepeatable)
+    {
+        using var node = new TestNode();
+        TestClient client = node.Connect();
+        foreach (string request in requests.Split(';'))
+            client.DoMany(request.Split(' '));
+        Assert.Equal(isRepeatable, client.Session.Effects != RequestEffects.Unrepeatable);
+    }
+
+    [Theory]
+    [InlineData("setnx", false)]
     [InlineData("get", true)]
     [InlineData("sadd", true)]
     [InlineData("incr", false)]

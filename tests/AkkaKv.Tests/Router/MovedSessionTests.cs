@@ -189,10 +189,25 @@ public sealed class MovedSessionTests
     }
 
     [Fact]
-    public void A_client_whose_EXEC_was_not_answered_is_disconnected_and_nothing_is_sent_again()
+    public void A_client_whose_transaction_must_not_run_twice_is_told_that_its_outcome_is_unknown()
+    {
+        _sides.FromClient(Request("MULTI") + Request("INCR", "a") + Request("EXEC"));
+        _sides.ToUpstream();
+
+        _sides.Session.UpstreamLost();
+        _sides.Connect();
+
+        Assert.Equal("+OK\r\n+QUEUED\r\n" + UnknownOutcome, _sides.ToClient());
+        Assert.Equal("", _sides.ToUpstream());
+        Assert.False(_sides.ClientClosed);
+    }
+
+    [Fact]
+    public void A_client_whose_repeatable_transaction_was_not_answered_is_disconnected_and_nothing_is_sent_again()
     {
         Ask("+OK\r\n", "MULTI");
-        Ask("+QUEUED\r\n", "INCR", "a");
+        Ask("+QUEUED\r\n", "ZADD", "unacked_index", "1.5", "task");
+        Ask("+QUEUED\r\n", "HSET", "unacked", "task", "body");
         _sides.FromClient(Request("EXEC"));
         _sides.ToUpstream();
 

@@ -61,7 +61,7 @@ public sealed class ShardedSessionTests
         _sides.Reply(0, ":1\r\n*1\r\n$1\r\nb\r\n+OK\r\n$-1\r\n");
         _sides.Reply(1, ":2\r\n*0\r\n+OK\r\n$1\r\nc\r\n");
         _sides.Reply(2, ":3\r\n*2\r\n$1\r\na\r\n$1\r\nd\r\n-MISCONF no\r\n$1\r\na\r\n");
-        Assert.Equal(":6\r\n*3\r\n$1\r\nb\r\n$1\r\na\r\n$1\r\nd\r\n-MISCONF no\r\n$1\r\nc\r\n", _sides.ToClient());
+        Assert.Equal(":6\r\n*3\r\n$1\r\nb\r\n$1\r\na\r\n$1\r\nd\r\n-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: MISCONF no\r\n$1\r\nc\r\n", _sides.ToClient());
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
@@ -74,6 +75,7 @@ internal static class ClusterCommands
         }
 
         ReplyWriter reply = context.Reply;
+        IReadOnlyList<ReplicaFacts> replicas = context.Engine.Replication.GetFacts().Replicas;
         reply.Array(cluster.View.Shards.Count);
         foreach (Shard shard in cluster.View.Shards)
         {
@@ -110,7 +112,7 @@ internal static class ClusterCommands
                 reply.Bulk("role"u8);
                 reply.Bulk(node == shard.Master ? "master"u8 : "replica"u8);
                 reply.Bulk("replication-offset"u8);
-                reply.Integer(node.Id == cluster.Self.Id ? context.Engine.Replication.Offset : 0);
+                reply.Integer(node.Id == cluster.Self.Id ? context.Engine.Replication.Offset : OffsetOf(node, replicas));
                 reply.Bulk("health"u8);
                 reply.Bulk(node.IsDown ? "fail"u8 : "online"u8);
             }
@@ -249,6 +251,10 @@ internal static class ClusterCommands
             context.Reply.Ok();
         }
     }
+
+    /// <summary>What a replica of this node has confirmed; 0 for other nodes, whose offsets nobody tells this one.</summary>
+    private static long OffsetOf(ShardNode node, IReadOnlyList<ReplicaFacts> replicas) =>
+        replicas.FirstOrDefault(replica => replica.Port == node.Port && replica.Host == node.Host)?.Offset ?? 0;
 
     /// <summary>A node in CLUSTER SLOTS: where clients are to go, and behind its id what else it is known by.</summary>
     private static void WriteEndpoint(ReplyWriter reply, ClusterEndpointType preferred, Shard shard, ShardNode node)

@@ -20,8 +20,8 @@ internal static class ClusterText
             ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasGap && stopsAtGap) && cluster.Gathering is null ? "ok" : "fail"),
             ("cluster_slots_assigned", map.AssignedCount),
             ("cluster_slots_ok", map.AssignedCount - silent),
-            ("cluster_slots_pfail", silent),
-            ("cluster_slots_fail", 0),
+            ("cluster_slots_pfail", 0),
+            ("cluster_slots_fail", silent),
             // One that has no place yet is taken for a new one by redis-cli if it knows nobody.
             ("cluster_known_nodes", cluster is { ShardName.Length: 0, Gathering: null } ? 1 : cluster.View.Shards.Sum(shard => 1 + shard.Replicas.Count)),
             ("cluster_size", map.Shards.Count(shard => map.RangesOf(shard).Count > 0)),

@@ -1,6 +1,9 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
@@ -22,7 +25,7 @@ internal static class SetSlotCommand
         {
             if (cluster.Owns(slot))
             {
-                context.Engine.Server.CancelSlotMoves();
+                context.Engine.Server.CancelSlotMove(slot);
             }
 
             context.Reply.Ok();
@@ -47,13 +50,35 @@ internal static class SetSlotCommand
         {
             Migrate(context, cluster, slot, named);
         }
-        else if (context.IsWord(3, "NODE"u8) && cluster.Owns(slot) && named.Name != cluster.ShardName && !context.Engine.Server.IsMoving(slot))
+        else if (context.IsWord(3, "NODE"u8) && cluster.Owns(slot) && named.Name != cluster.ShardName)
         {
-            context.Reply.Error("ERR A slot changes its shard with its keys: CLUSTER SETSLOT MIGRATING at the master that has it, or CLUSTER MIGRATESLOTS"u8);
+            ConfirmMove(context, slot);
         }
         else
         {
             context.Reply.Ok();
+        }
+    }
+
+    /// <summary>NODE is the last that a tool says about a slot, so it waits until the target has accepted the move, and tells if it has not.</summary>
+    private static void ConfirmMove(CommandContext context, int slot)
+    {
+        SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));
+        if (newest is { IsBeingChecked: true } && !context.IsInTransaction && !context.IsInScript)
+        {
+            context.Engine.Block(context.Session, new BlockedByMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+        }
+        else if (context.Engine.Server.IsMoving(slot))
+        {
+            context.Reply.Ok();
+        }
+        else if (newest is { State: "failed" })
+        {
+            context.Reply.Error($"ERR Slot {slot} has not moved: {newest.Message}");
+        }
+        else
+        {
+            context.Reply.Error("ERR A slot changes its shard with its keys: CLUSTER SETSLOT MIGRATING at the master that has it, or CLUSTER MIGRATESLOTS"u8);
         }
     }
 

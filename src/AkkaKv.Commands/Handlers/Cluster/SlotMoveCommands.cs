@@ -94,6 +94,12 @@ internal static class SlotMoveCommands
             return;
         }
 
+        if (leaves && context.Engine.Server.MoveRefusal is { } refusal)
+        {
+            context.Reply.Error(refusal);
+            return;
+        }
+
         context.Engine.Server.LeaveCluster(leaves);
         context.Reply.Ok();
     }

@@ -1,0 +1,19 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>Adds up the memory of the keys of a move, a few keys at a time, so that requests are served in between.</summary>
+/// <param name="store">The keys.</param>
+/// <param name="move">The move.</param>
+public sealed class SlotSize(Store store, SlotMove move)
+{
+    private readonly SlotSurvey _survey = new(store);
+
+    /// <summary>Looks at some more keys. Returns the bytes when all have been seen, else null.</summary>
+    public long? Continue()
+    {
+        _survey.LookAtSome();
+        return _survey.IsComplete ? move.Slots.Sum(range => _survey.Bytes.Skip(range.First).Take(range.Count).Sum()) : null;
+    }
+}

@@ -1,0 +1,54 @@
+using System.Collections.Frozen;
+using System.Text;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>With which options a write may run twice in a row.</summary>
+public enum RepeatRule
+{
+    /// <summary>With none.</summary>
+    Never,
+
+    /// <summary>With all.</summary>
+    Always,
+
+    /// <summary>SET: with an expiry, but without a condition or GET.</summary>
+    ExpiryOnly,
+
+    /// <summary>EXPIRE: with nothing behind its time.</summary>
+    NoCondition,
+
+    /// <summary>ZADD: with nothing between its key and its first number.</summary>
+    NoLeadingOption,
+}
+
+/// <summary>
+/// Writes that leave the same data when they run twice in a row, and whose reply decides nothing. A repeated <c>SET lock id NX</c> leaves the same data too, but tells the holder that it did not get the lock.
+/// Data nodes and routers both need this list.
+/// </summary>
+public static class RepeatableWrites
+{
+    /// <summary>The rules, by the commands' names.</summary>
+    public static FrozenDictionary<string, RepeatRule> Rules { get; } = new (string Names, RepeatRule Rule)[]
+    {
+        ("del getex hdel hmset hset lset mset persist pfadd psetex sadd setex setrange srem unlink xack xdel zrem zremrangebylex zremrangebyscore", RepeatRule.Always),
+        ("set", RepeatRule.ExpiryOnly),
+        ("expire expireat pexpire pexpireat", RepeatRule.NoCondition),
+        ("geoadd zadd", RepeatRule.NoLeadingOption),
+    }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>What a write of this rule does.</summary>
+    public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) => Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
+
+    private static bool Allows(RepeatRule rule, in Arguments request) => rule switch
+    {
+        RepeatRule.Always => true,
+        RepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8)) || (request.Count == 5 && IsExpiry(request[3])),
+        RepeatRule.NoCondition => request.Count == 3,
+        RepeatRule.NoLeadingOption => request.Count > 2 && request[2] is [var first, ..] && !char.IsAsciiLetter((char)first),
+        _ => false,
+    };
+
+    private static bool IsExpiry(ReadOnlySpan<byte> option) =>
+        Ascii.EqualsIgnoreCase(option, "EX"u8) || Ascii.EqualsIgnoreCase(option, "PX"u8) || Ascii.EqualsIgnoreCase(option, "EXAT"u8) || Ascii.EqualsIgnoreCase(option, "PXAT"u8);
+}

@@ -1,0 +1,21 @@
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// What requests do to data, as far as it matters when a client library sends them again after a lost connection. The values of several requests are combined by OR: reading and overwriting together are
+/// <see cref="Unrepeatable"/>, because the second run would read what the first has written.
+/// </summary>
+[Flags]
+public enum RequestEffects
+{
+    /// <summary>They are not about data.</summary>
+    None = 0,
+
+    /// <summary>They read.</summary>
+    Reads = 1,
+
+    /// <summary>They write, and leave the same data when they run twice.</summary>
+    Overwrites = 2,
+
+    /// <summary>A second run would change the data again, or mislead the client.</summary>
+    Unrepeatable = Reads | Overwrites,
+}
