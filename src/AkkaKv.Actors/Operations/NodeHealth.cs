@@ -16,7 +16,8 @@ public static class NodeHealth
             return null;
         var info = new InfoLines(data.Info);
         return info["loading"] != "0" ? "loads its data, or waits to hear who is master"
-            : info["quorum_serving"] == "0" ? $"cannot know whether it has every acknowledged write: {info["quorum_nodes_present"]} data nodes are there"
+            : info["quorum_problem"] is { Length: > 0 } problem ? problem
+            : info["quorum_serving"] == "0" ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
             : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"
             : null;
     }

@@ -83,8 +83,8 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     /// <summary>Up to where the node's own disk has the stream; null: it has no append-only file. Any thread may ask.</summary>
     public long? FsyncedOffset => Volatile.Read(ref _fsynced) is var offset and >= 0 ? offset : null;
 
-    /// <summary>Up to here the master may be told that this node has the stream; all that was applied, where there is no append-only file. Any thread may ask.</summary>
-    public long KeptOffset => Volatile.Read(ref _kept);
+    /// <summary>Up to here the master may be told that this node has the stream; all that was applied, where there is no append-only file; -1: nothing. Any thread may ask.</summary>
+    public long KeptOffset => Quorum.MayConfirm ? Volatile.Read(ref _kept) : -1;
 
     /// <summary>With a quorum: the append-only file has taken more, or there is none any more. The master's clients wait for the confirmation.</summary>
     public void SetKept(long? offset)

@@ -64,7 +64,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     {
         var access = engine.Shard;
         access.ReadsWait = right == WriteRight.Awaited;
-        access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? ShardAccess.NoCertainty : ShardAccess.NoLease;
+        access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? quorum.Refusal : ShardAccess.NoLease;
         access.WriteRefusal = !isReplica && quorum.LacksMajority ? ShardAccess.NoMajority : null;
     }
 }

@@ -65,7 +65,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _replicas = new AttachedReplicas(_history, replicaSettings, fullSync, directory);
         _replicas.FullSyncs.StreamDatabase = () => IsReplica ? _master!.StreamDatabase : 0;
         _master = new FollowedMaster(_history, _replicas);
-        Quorum = new ShardQuorum(settings.Quorum, gateway, directory, _history);
+        Quorum = new ShardQuorum(settings.Quorum, gateway, directory, _history, settings.MasterName);
         _replicas.Quorum = _master.Quorum = Quorum;
         _requests = new ReplicaRequests(_replicas, _master, Quorum);
         _upkeep = new StreamUpkeep((long)settings.PingPeriod.TotalMilliseconds);

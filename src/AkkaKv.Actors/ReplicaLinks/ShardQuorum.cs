@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Event;
 using AkkaKv.Actors.Fencing;
+using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
@@ -11,7 +12,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>
 /// This data node's part in the quorum of its shard: hosts a <see cref="QuorumStanding"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
-/// <see cref="IsOn"/>.
+/// <see cref="IsOn"/> and <see cref="MayConfirm"/>.
 /// </summary>
 internal sealed class ShardQuorum
 {
@@ -24,10 +25,14 @@ internal sealed class ShardQuorum
     /// <summary>A sentinel has so long to have another node promoted.</summary>
     private const long MakeRoomEveryMs = 1_000;
 
+    /// <summary>How long a master may be unable to serve before it says why, or asks to be replaced, and the time between repetitions.</summary>
+    private const long TroubleMs = 5_000;
+
     private readonly LeadershipWatch _watch = new();
     private readonly QuorumSettings _settings;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
+    private readonly StandingText _text;
 
     private IReadOnlyList<string> _declared;
     private ILoggingAdapter _log = null!;
@@ -41,10 +46,14 @@ internal sealed class ShardQuorum
     private long? _incompleteSince;
     private long? _kept;
     private string? _superior;
+    private MemberRoll _roll = new();
+    private long? _troubledSince;
+    private string? _loggedProblem;
 
-    public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history)
+    public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history, string shardName)
     {
         (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(directory), settings.ReplyTimeout);
+        _text = new StandingText(shardName, _file.FilePath);
         _declared = [.. settings.Nodes.Select(node => node.ToString())];
         Standing = new QuorumStanding(new HostPort(gateway.ReachableHost, gateway.ReachablePort).ToString());
     }
@@ -54,6 +63,12 @@ internal sealed class ShardQuorum
 
     /// <summary>Whether the shard has a quorum. Any thread may ask.</summary>
     public bool IsOn => _settings.IsOn;
+
+    /// <summary>Whether this replica may confirm the stream to its master. Any thread may ask.</summary>
+    public bool MayConfirm => _journal is not { MayConfirm: false };
+
+    /// <summary>The error for clients of a master that has its lease and still may not serve.</summary>
+    public byte[] Refusal => IsBlocked ? ShardAccess.NotRecorded : ShardAccess.NoCertainty;
 
     /// <summary>Whether this master may put something into its stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
@@ -98,11 +113,20 @@ internal sealed class ShardQuorum
     {
         Members = report.Members.Count,
         Present = _leadership?.CountPresent(),
-        IsServing = _leadership?.IsServing,
+        IsServing = IsBlocked ? false : _leadership?.IsServing,
+        Problem = Problem,
         CommittedOffset = _leadership?.CommittedOffset,
     };
 
     private static long Now => Environment.TickCount64;
+
+    /// <summary>Whether quorum.json claims what is no longer true: nothing more is committed until it has been replaced.</summary>
+    private bool IsBlocked => _journal is { IsBlocked: true };
+
+    /// <summary>What keeps this node from its work until an operator acts; null: nothing that is known here.</summary>
+    private string? Problem => _journal?.Problem ?? (_leadership is { IsMarked: false } leadership && _lease is { } lease
+        ? _roll.Explain(Standing, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
+        : null);
 
     /// <summary>
     /// Whether the lease holds at this moment. If it ended while the process stood still and is renewed in the same epoch, nobody else has led meanwhile, and what was executed can be answered.
@@ -139,16 +163,24 @@ internal sealed class ShardQuorum
         if (!IsOn)
         {
             // What was true when there was one last is not from now on.
-            _file.Remove();
+            if (_file.Exists)
+                _file.Remove();
             return;
         }
 
-        _journal = new StandingJournal(Standing, _history, _file, log);
+        _journal = new StandingJournal(Standing, _history, _file, StandingJournal.ReadBoot(), _text, log);
         _journal.Begin();
     }
 
-    /// <summary>Where the data stand that were loaded from a file that does not say so itself; null: nobody knows.</summary>
-    public (ReplicationId Id, long Offset, int StreamDatabase)? Place => _journal?.Place;
+    /// <summary>The node has read its files. Returns why it must not start with them, or null.</summary>
+    /// <param name="files">What it has read.</param>
+    /// <param name="keepsHistory">Whether the data keep the replication id that the files state.</param>
+    public string? Examine(LoadedFiles files, out bool keepsHistory)
+    {
+        var verdict = _journal?.Examine(files);
+        keepsHistory = verdict?.KeepsHistory ?? true;
+        return verdict is { Kind: StartKind.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
+    }
 
     /// <summary>The node has loaded its data.</summary>
     public void Loaded() => _journal?.Loaded();
@@ -159,13 +191,14 @@ internal sealed class ShardQuorum
     public void SetKept(long? offset, KeptBy by)
     {
         _kept = offset;
-        _journal?.SetKeptBy(by);
+        _journal?.SetKept(offset, by);
     }
 
     /// <summary>The node has become a master, or a replica.</summary>
     public void RoleChanged(bool isMaster)
     {
-        _leadership?.Count(_kept ?? _history.Offset);
+        if (!IsBlocked)
+            _leadership?.Count(_kept ?? _history.Offset);
         if (_leadership is not null)
             GivenUp();
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
@@ -189,10 +222,14 @@ internal sealed class ShardQuorum
     {
         if (_leadership is not { } leadership || byLease != WriteRight.Granted)
             return byLease;
+        if (IsBlocked)
+            return WriteRight.Refused;
         if (!isReady || _fence?.Quorum is not { } lease)
             return WriteRight.Awaited;
         if (lease != _lease)
         {
+            if (lease.Epoch != _lease?.Epoch)
+                _roll = new MemberRoll();
             _lease = lease;
             if (leadership.Lead(lease.Epoch, lease.HasPast, lease.IsEstablished))
                 dropReplicas();
@@ -221,6 +258,8 @@ internal sealed class ShardQuorum
             return null;
         if (_leadership is not { } leadership)
             return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotYet;
+        if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.Hear(member, Now) is { } confirmed)
+            _log.Warning("{0}", StandingText.Regressed(member.Name, confirmed, member.Position.Offset));
         leadership.HasKeys = Content().HasKeys;
         leadership.Hear(handshake, decision, _history.Offset);
         Advance();
@@ -228,13 +267,26 @@ internal sealed class ShardQuorum
     }
 
     /// <summary>The replica gets the stream.</summary>
-    public void Attached(long number, ReplicaHandshake handshake) => _leadership?.Attach(number, handshake);
+    public void Attached(long number, ReplicaHandshake handshake)
+    {
+        _leadership?.Attach(number, handshake);
+        if (handshake.Member is { } member)
+            _roll.Attach(number, member.Name);
+    }
 
     /// <summary>A replica is gone.</summary>
-    public void Detached(long number) => _leadership?.Detach(number);
+    public void Detached(long number)
+    {
+        _leadership?.Detach(number);
+        _roll.Detach(number);
+    }
 
     /// <summary>A replica has confirmed the stream.</summary>
-    public void Acknowledged(long number, long offset) => _leadership?.Acknowledge(number, offset);
+    public void Acknowledged(long number, long offset)
+    {
+        _leadership?.Acknowledge(number, offset);
+        _roll.Acknowledge(number, offset);
+    }
 
     /// <summary>What this node says to the master that it connects to; null: it has nothing to say.</summary>
     public QuorumStatement? Introduce() => IsOn ? Standing.Introduce(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), _history.Offset) : null;
@@ -260,7 +312,7 @@ internal sealed class ShardQuorum
         if (_journal is not { } journal)
             return;
         Standing.DataReplaced(masterEpoch);
-        journal.Marked();
+        journal.DataReplaced();
     }
 
     /// <summary>The keyspace's turn ends: puts marks into the stream that are due, and looks who has what.</summary>
@@ -269,8 +321,10 @@ internal sealed class ShardQuorum
         _journal?.FollowHistory();
         if (_leadership is not { Epoch: > 0 } leadership)
             return;
-        while (leadership.NextMark() is { } mark)
+        while (!IsBlocked && leadership.NextMark() is { } mark)
             Append(leadership, mark);
+        if (IsBlocked)
+            return;
         leadership.Count(_kept ?? _history.Offset);
         if (leadership.IsToBeEstablished)
             _fence?.Establish();
@@ -280,6 +334,8 @@ internal sealed class ShardQuorum
     /// <summary>To be called now and then: says what is wrong, and makes room for a node that has more.</summary>
     public void Cron()
     {
+        _journal?.Retry(Now);
+        WatchTrouble();
         _watch.Look(Content().IsLoaded ? _leadership : null, _fence, _log, Now);
         if (_leadership is not { IsMarked: false, Superior: { } superior } || Now - _madeRoomAt < MakeRoomEveryMs)
             return;
@@ -292,6 +348,24 @@ internal sealed class ShardQuorum
 
     /// <summary>The node ends, and its disk has everything up to here.</summary>
     public void Ended(int streamDatabase) => _journal?.Ended(streamDatabase);
+
+    private void WatchTrouble()
+    {
+        if (_leadership is null || Problem is not { } problem)
+        {
+            (_troubledSince, _loggedProblem) = (null, null);
+            return;
+        }
+
+        if (Now - (_troubledSince ??= Now) < TroubleMs)
+            return;
+        _troubledSince = Now;
+        if (problem != _loggedProblem)
+            _log.Warning("This master {0}.{1}", problem, IsBlocked ? " It asks the sentinels to promote another node." : "");
+        _loggedProblem = problem;
+        if (IsBlocked)
+            _fence?.MakeRoom();
+    }
 
     private void Append(QuorumLeadership leadership, QuorumMark mark)
     {

@@ -59,6 +59,9 @@ internal sealed class NodePersistence
     /// <summary>Whether the append-only file is being rewritten; then no background save begins.</summary>
     public Func<bool> IsRewriting { get; set; } = () => false;
 
+    /// <summary>Whether the node counts in a quorum, which relies on the data that it has confirmed.</summary>
+    public bool HasQuorum { get; set; }
+
     /// <summary>Whether a background save runs.</summary>
     public bool IsSaving => _running is not null;
 
@@ -176,6 +179,8 @@ internal sealed class NodePersistence
     {
         if (_running is not null)
             return "ERR Background save already in progress";
+        if (!options.Saves && HasQuorum)
+            return "ERR NOSAVE is not allowed in a shard with a quorum: the node would lose writes that it has confirmed";
         if (options.Saves && SaveNow(isInCommand: true) is { } error)
             return $"ERR saving failed: {error}";
         using var load = new RdbFileLoad(_file, NewStore(), KeyUse, _checksum, dropExpired: false);

@@ -25,6 +25,8 @@ internal sealed class StartupLoad(
     private readonly List<IActorRef> _awaiting = [];
     private readonly CancellationTokenSource _abandoned = new();
     private IDataLoad? _load;
+    private RdbFileLoad? _rdb;
+    private TimeSpan _filesAge;
     private object? _outcome;
     private Action _ended = null!;
     private ILoggingAdapter _log = null!;
@@ -40,6 +42,7 @@ internal sealed class StartupLoad(
     public void Begin(IActorRef keyspace, ILoggingAdapter log, bool dropExpired, Action ended)
     {
         (_log, _ended) = (log, ended);
+        persistence.HasQuorum = replication.Quorum.IsOn;
         var isAofWanted = settings.Persistence.AppendOnly;
         if (!isAofWanted && !File.Exists(persistence.File.FilePath))
         {
@@ -50,6 +53,7 @@ internal sealed class StartupLoad(
         var store = persistence.NewStore();
         var rdb = File.Exists(persistence.File.FilePath) ? new RdbFileLoad(persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired) : null;
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
+        (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = Stopwatch.GetTimestamp();
         var load = _load;
         DedicatedThread.Start("loader", () => keyspace.Tell(new Loaded(this, LoadUnlessAbandoned(load), Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender));
@@ -60,6 +64,8 @@ internal sealed class StartupLoad(
     {
         if (!aof.IsLoadable)
             return "ERR the append-only file is off, or not complete yet";
+        if (replication.Quorum.IsOn && aof.Kept.By == KeptBy.Memory)
+            return "ERR the append-only file may lack writes that this node has confirmed to its quorum";
         if (aof.Flush() is { } problem)
             return $"ERR {problem}";
         using var load = LoadOfAof(persistence.NewStore(), rdb: null, isLive: true);
@@ -101,7 +107,8 @@ internal sealed class StartupLoad(
     private void Complete(string? error, TimeSpan elapsed)
     {
         using var load = _load!;
-        _load = null;
+        var rdb = _rdb;
+        (_load, _rdb) = (null, null);
         if (_abandoned.IsCancellationRequested)
         {
             _log.Info("The node stops: the data are not loaded to the end");
@@ -109,7 +116,11 @@ internal sealed class StartupLoad(
             return;
         }
 
-        error ??= engine.ReplaceFunctionLibraries(load.FunctionLibraries);
+        // An append-only file that has just been made from the RDB file stands where that one does.
+        var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
+        var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
+        var keepsHistory = true;
+        error ??= engine.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)
         {
             _log.Error("Cannot load the data: {0}", error);
@@ -123,11 +134,27 @@ internal sealed class StartupLoad(
             _log.Warning("The file holds data of the module {0}, which are passed over", module);
         if (load is AofLoad file)
             aof.Continue(file.TakeIncrement());
-        if ((load.History ?? (load is AofLoad ? replication.Quorum.Place : null)) is { } history)
-            replication.Restore(history.Id, history.Offset, history.StreamDatabase);
+        if (place is { } history)
+            replication.Restore(keepsHistory ? history.Id : AttachedReplicas.NewId(), history.Offset, history.StreamDatabase);
         _log.Info("Done loading data, keys loaded: {0}, keys expired: {1}.", persistence.Loaded.Keys, persistence.Loaded.Expired);
         _log.Info("DB loaded from disk: {0:0.000} seconds", elapsed.TotalSeconds);
         End(Done.Instance);
+    }
+
+    /// <summary>How long ago a data file was last written; zero if that is not known.</summary>
+    private TimeSpan AgeOfFiles()
+    {
+        try
+        {
+            var appendFiles = Directory.Exists(aof.Directory.DirectoryPath) ? Directory.GetFiles(aof.Directory.DirectoryPath) : [];
+            var times = appendFiles.Append(persistence.File.FilePath).Where(File.Exists).Select(File.GetLastWriteTimeUtc).ToList();
+            return times.Count == 0 ? TimeSpan.Zero : DateTime.UtcNow - times.Max();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The load reports it.
+            return TimeSpan.Zero;
+        }
     }
 
     /// <summary>The settings, with what CONFIG SET has changed of them.</summary>

@@ -19,6 +19,9 @@ public sealed class ShardAccess
     public static byte[] NoCertainty { get; } =
         "NOREPLICAS Too few data nodes are there to know whether this master has every acknowledged write. Nothing was executed."u8.ToArray();
 
+    /// <summary>The master cannot record on its disk which writes it vouches for.</summary>
+    public static byte[] NotRecorded { get; } = "NOREPLICAS This master cannot write quorum.json; see its log. Nothing was executed."u8.ToArray();
+
     /// <summary>What is written now would not be kept by a majority.</summary>
     public static byte[] NoMajority { get; } = "NOREPLICAS Fewer than a majority of the data nodes are there. Nothing was executed."u8.ToArray();
 }

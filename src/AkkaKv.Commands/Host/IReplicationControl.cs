@@ -158,6 +158,9 @@ public sealed record QuorumFacts(string Standing)
 
     /// <summary>On a master: up to where a majority has the stream.</summary>
     public long? CommittedOffset { get; init; }
+
+    /// <summary>Why the node does not serve or confirm, and what to do about it; null: there is no such reason.</summary>
+    public string? Problem { get; init; }
 }
 
 /// <summary>The replication state as INFO shows it.</summary>

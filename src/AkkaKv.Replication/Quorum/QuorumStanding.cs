@@ -36,6 +36,13 @@ public sealed class QuorumStanding(string name)
     /// <summary>The node becomes a master. Until it may put a mark into its stream, nothing else that gets there makes it have more.</summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
+    /// <summary>The node has loaded its data. If its configuration made it a master before that, it has what it loaded, not the nothing that it had then.</summary>
+    public void Loaded(long offset)
+    {
+        if (_offsetMax != long.MaxValue)
+            _offsetMax = offset;
+    }
+
     /// <summary>The node goes on in the history of another master.</summary>
     public void Continue() => _offsetMax = long.MaxValue;
 

@@ -35,6 +35,7 @@ internal sealed class NodeAof
     private FsyncPolicy _policy;
     private bool _suspendsForcing;
     private bool _hasTimestamps;
+    private bool _keepsByFsync;
     private string? _shownError;
     private string? _errorOfTurn;
     private bool _isStalled;
@@ -90,9 +91,10 @@ internal sealed class NodeAof
     public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
 
     /// <summary>The replication offset up to which the file has everything, and how safely, as <c>appendfsync</c> says; null: there is no file that could be relied on.</summary>
+    /// <remarks>After a failed fsync the system may drop the pages that it could not write, so only memory is sure to have everything until the file is rewritten.</remarks>
     public (long? Offset, KeptBy By) Kept => !IsComplete || Place() is null
         ? (null, KeptBy.Memory)
-        : (_keptOffsets.Reached, _stream is { IsAlways: true } ? KeptBy.Disk : KeptBy.System);
+        : (_keptOffsets.Reached, _stream is { IsDoubtful: true } ? KeptBy.Memory : _keepsByFsync ? KeptBy.Disk : KeptBy.System);
 
     /// <summary>Where the data stand, for a node of a shard with a quorum; null: nobody will ask.</summary>
     public Func<AofPlace?> Place { get; set; } = static () => null;
@@ -219,6 +221,11 @@ internal sealed class NodeAof
         {
             stream.Note(place);
             stream.Writer.TryWriteHere();
+
+            // What the system had before appendfsync became "always" is not on the disk yet.
+            if (stream.IsAlways && !_keepsByFsync)
+                _keptOffsets.Reset();
+            _keepsByFsync = stream.IsAlways;
             _keptOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
             if (_keptOffsets.Reached < replicationOffset)
                 stream.Writer.Await();

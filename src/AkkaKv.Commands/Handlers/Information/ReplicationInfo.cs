@@ -66,6 +66,11 @@ internal static class ReplicationInfo
             text.Flag("quorum_serving", quorum.IsServing == true);
             text.Field("quorum_committed_offset", quorum.CommittedOffset ?? -1);
         }
+
+        if (quorum.Problem is { } problem)
+        {
+            text.Field("quorum_problem", problem);
+        }
     }
 
     private static void WriteMaster(CommandContext context, InfoText text, ReplicationFacts facts, MasterLinkFacts master)

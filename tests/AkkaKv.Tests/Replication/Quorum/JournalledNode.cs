@@ -1,0 +1,81 @@
+using Akka.Event;
+using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Tests.Replication.Quorum;
+
+/// <summary>One life of a data node, as far as its quorum.json is concerned: the real journal and file, with the data files given as values.</summary>
+internal sealed class JournalledNode
+{
+    public const string Boot = "first boot";
+
+    public static readonly string[] Members = ["a:1", "b:1", "c:1"];
+
+    private readonly RecordingLog _log = new();
+
+    /// <summary>Starts the process; it has not loaded anything yet.</summary>
+    public JournalledNode(string directory, string boot = Boot)
+    {
+        var file = new QuorumFile(directory);
+        Journal = new StandingJournal(Standing, History, file, boot, new StandingText("shard1", file.FilePath), _log);
+        Journal.Begin();
+    }
+
+    public QuorumStanding Standing { get; } = new("a:1");
+
+    public ReplicationHistory History { get; } = new(new ReplicationBuffer(), AttachedReplicas.NewId());
+
+    public StandingJournal Journal { get; }
+
+    public StartVerdict Verdict { get; private set; } = null!;
+
+    public List<(LogLevel Level, string Text)> Log => _log.Lines;
+
+    /// <summary>An append-only file that has everything up to now.</summary>
+    public LoadedFiles AppendOnlyFile => new(History.Id.ToString(), History.Offset, IsAppendOnly: true, HasKeys: true);
+
+    /// <summary>An RDB file that is saved now.</summary>
+    public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
+
+    /// <summary>Loads files, and keeps a stream from there unless it is a master that waits to hear its role.</summary>
+    public JournalledNode Load(LoadedFiles files, bool keepsStream = true)
+    {
+        Verdict = Journal.Examine(files);
+        if (files.History is { } text && ReplicationId.TryParse(System.Text.Encoding.ASCII.GetBytes(text), out var id))
+            History.Restore(Verdict.KeepsHistory ? id : AttachedReplicas.NewId(), files.Offset);
+        if (keepsStream)
+            History.Follow();
+        Journal.Loaded();
+        return this;
+    }
+
+    /// <summary>A mark that admits this node gets into its history, but not yet into its files.</summary>
+    public void Mark(long epoch, params string[] members)
+    {
+        History.Buffer.Append(new byte[50]);
+        Standing.Lead(new QuorumMark(epoch, members.Length > 0 ? members : Members));
+        Journal.Marked();
+    }
+
+    /// <summary>The node gets 100 bytes of writes, and its files have everything.</summary>
+    public void Write(KeptBy by)
+    {
+        History.Buffer.Append(new byte[100]);
+        Journal.SetKept(by == KeptBy.Memory ? null : History.Offset, by);
+    }
+
+    private sealed class RecordingLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public List<(LogLevel Level, string Text)> Lines { get; } = [];
+
+        public override bool IsDebugEnabled => true;
+
+        public override bool IsInfoEnabled => true;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Lines.Add((logLevel, message.ToString()!));
+    }
+}
