@@ -18,10 +18,10 @@ internal sealed class SlotImports(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // Sources of earlier releases start over after any other error, without end, and each attempt would evict more keys. After TRYAGAIN they give up in time.
+        // Sources of earlier releases start over after an error, and each attempt would fill the memory again.
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
         {
-            return $"TRYAGAIN {failed.Import.Failure}";
+            return failed.Import.Failure;
         }
 
         if (cluster.Import is { } former)

@@ -49,7 +49,7 @@ public sealed class ImportMemoryTests : IDisposable
         _target.Settle();
         Assert.Equal(0, _target.Store[0].CountOfGroup(866));
 
-        Assert.StartsWith("(error) TRYAGAIN OOM", _target.Connect().Line("CLUSTER IMPORTSLOTS START m1"));
+        Assert.Equal(error, _target.Connect().Line("CLUSTER IMPORTSLOTS START m1"));
         _target.Line("CONFIG SET maxmemory 1gb");
         _target.StartImport();
     }
