@@ -14,12 +14,9 @@ internal sealed class UnfitMaster(MonitorState monitor)
     private const long SecondAttemptMs = 30_000;
     private const int DoublingsMax = 4;
 
-    /// <summary>After this long without an obstacle the next one is a new incident.</summary>
-    private const long RecoveredMs = 15_000;
-
     private WatchedMaster? _master;
     private long? _blockedSince;
-    private long _blockedAt;
+    private long _blockedEpoch;
     private bool _hasTried;
     private int _attempts;
 
@@ -32,6 +29,10 @@ internal sealed class UnfitMaster(MonitorState monitor)
             _attempts += _hasTried ? 1 : 0;
             (_master, _blockedSince, _hasTried) = (master, null, false);
         }
+
+        // A mark of a newer epoch shows that a master has reached a majority since: the next obstacle is a new incident.
+        if (master.Quorum?.Epoch > _blockedEpoch)
+            (_attempts, _hasTried) = (0, false);
 
         var answers = master is { Quorum: not null, ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? LastingObstacle(master) : null;
@@ -53,12 +54,10 @@ internal sealed class UnfitMaster(MonitorState monitor)
         if (Obstacle(master) is not { } obstacle)
         {
             _blockedSince = null;
-            if (monitor.Now - _blockedAt >= RecoveredMs)
-                (_attempts, _hasTried) = (0, false);
             return null;
         }
 
-        _blockedAt = monitor.Now;
+        _blockedEpoch = master.Quorum!.Epoch;
         _blockedSince ??= monitor.Now;
         var pauseMs = _attempts == 0 ? 0 : SecondAttemptMs << Math.Min(_attempts - 1, DoublingsMax);
         return monitor.Now - _blockedSince >= Math.Max(PatienceMinMs, monitor.Settings.DownAfterMs) + pauseMs ? obstacle : null;

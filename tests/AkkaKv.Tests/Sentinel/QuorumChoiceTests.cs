@@ -47,6 +47,50 @@ public class QuorumChoiceTests
         world.RunUntil(() => world.Instance(7002)!.MasterPort == 0, 60_000);
     }
 
+    [Fact]
+    public void Sentinels_without_state_find_the_members_and_promote_the_newest_though_the_declared_master_is_gone()
+    {
+        var world = new SentinelWorld();
+        world.AddInstance(7001, 0);
+        world.Kill(7001);
+        var (stale, newest) = (world.AddInstance(7002, 7003), world.AddInstance(7003, 7002));
+        (stale.Quorum, stale.Offset) = (Report(7002, epoch: 1, isWhole: true), 900);
+        (newest.Quorum, newest.Offset) = (Report(7003, epoch: 2, isWhole: true), 100);
+        AddSentinels(world);
+        for (var second = 0; second < 20; second++)
+        {
+            world.Tell(stale);
+            world.Tell(newest);
+            world.Run(1_000);
+        }
+
+        Assert.Equal((7003, 0), (stale.MasterPort, newest.MasterPort));
+    }
+
+    [Fact]
+    public void After_the_quorum_was_turned_off_a_replica_is_promoted_as_without_one()
+    {
+        var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 100, Priority: 100));
+        world.Sentinel("s1").Feed(LossAccepted.Instance);
+        foreach (var instance in world.Instances)
+            instance.Quorum = null;
+        world.Run(11_000);
+        world.Kill(7001);
+        world.Run(5_000);
+        Assert.Equal(0, world.Instance(7002)!.MasterPort);
+    }
+
+    private static void AddSentinels(SentinelWorld world)
+    {
+        foreach (var id in new[] { "s1", "s2", "s3" })
+        {
+            world.AddSentinel(
+                id,
+                new MasterSettings { Name = "mymaster", Address = world.Instance(7001)!.Address, Quorum = 2, DownAfterMs = 1000 },
+                DeclaredVoters.Of("s1", "s2", "s3"));
+        }
+    }
+
     private static int Promoted(Replica second, Replica third)
     {
         var world = World(second, third);
@@ -65,14 +109,7 @@ public class QuorumChoiceTests
             (instance.Offset, instance.Priority, instance.Quorum) = (replica.Offset, replica.Priority, Report(port, replica.Epoch, replica.IsWhole));
         }
 
-        foreach (var id in new[] { "s1", "s2", "s3" })
-        {
-            world.AddSentinel(
-                id,
-                new MasterSettings { Name = "mymaster", Address = world.Instance(7001)!.Address, Quorum = 2, DownAfterMs = 1000 },
-                DeclaredVoters.Of("s1", "s2", "s3"));
-        }
-
+        AddSentinels(world);
         world.Run(3_000);
         foreach (var sentinel in world.Sentinels)
         {

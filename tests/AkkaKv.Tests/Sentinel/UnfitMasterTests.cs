@@ -54,6 +54,21 @@ public class UnfitMasterTests
         Assert.InRange(_world.Sentinel("s1").Monitor!.ConfigEpoch, 1, 3);
     }
 
+    [Fact]
+    public void A_successor_that_has_led_is_replaced_as_quickly_as_the_first_master()
+    {
+        foreach (var epoch in (long[])[3, 4])
+        {
+            var former = Master;
+            Node(former).Quorum = Node(former).Quorum! with { IsCutOff = true };
+            Run(6_000);
+            Assert.NotEqual(former, Master);
+            foreach (var node in _world.Instances)
+                Set(node, epoch, offset: 100, isWhole: true);
+            Run(3_000);
+        }
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
