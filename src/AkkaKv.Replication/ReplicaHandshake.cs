@@ -18,6 +18,9 @@ public sealed class ReplicaHandshake
     /// <summary>The ability by which a replica of ours says to which shard it belongs: this, and the shard's name.</summary>
     internal const string Shard = "shard:";
 
+    /// <summary>The ability by which a replica of ours says to which cluster it belongs: this, and the cluster's id.</summary>
+    internal const string Cluster = "cluster:";
+
     private const string EpochAnswer = "OK quorum-epoch ";
 
     private const string NotAnInteger = "ERR value is not an integer or out of range";
@@ -42,6 +45,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>The shard that it belongs to ("capa shard:…", AkkaKv's own); empty when it did not say.</summary>
     public string ShardName { get; private set; } = "";
+
+    /// <summary>The cluster that it belongs to ("capa cluster:…", AkkaKv's own); empty when it did not say.</summary>
+    public string ClusterId { get; private set; } = "";
 
     /// <summary>What it says of itself as a member of a quorum ("capa quorum-member:…", AkkaKv's own); null: nothing.</summary>
     public QuorumStatement? Member { get; private set; }
@@ -99,6 +105,8 @@ public sealed class ReplicaHandshake
                 HashSeedMark = Encoding.ASCII.GetString(value[HashSeed.Length..]);
             if (value.StartsWith("shard:"u8))
                 ShardName = Encoding.UTF8.GetString(value[Shard.Length..]);
+            if (value.StartsWith("cluster:"u8))
+                ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
             Member = QuorumStatement.TryRead(value) ?? Member;
         }
         else if (Ascii.EqualsIgnoreCase(option, "rdb-only"u8))

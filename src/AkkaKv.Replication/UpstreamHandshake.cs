@@ -37,8 +37,9 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         string[] handover = settings.Takeover == TakeoverRequest.WithEverything ? ["capa", ReplicaHandshake.LosslessFailover] : [];
         string[] hashes = settings.HashSeedMark.Length > 0 ? ["capa", ReplicaHandshake.HashSeed + settings.HashSeedMark] : [];
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
+        string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
-        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. handover, .. hashes, .. shard, .. quorum]);
+        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
         return output.WrittenMemory;
     }
 

@@ -35,6 +35,9 @@ public sealed record UpstreamSettings(
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>
     public string ShardName { get; init; } = "";
 
+    /// <summary>What this node says about its cluster, so that a master of another one refuses it; empty: nothing.</summary>
+    public string ClusterId { get; init; } = "";
+
     /// <summary>Everything but the password.</summary>
     public override string ToString() => $"{Host}:{Port}";
 }

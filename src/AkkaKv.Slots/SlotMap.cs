@@ -163,6 +163,13 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
+    /// <summary>
+    /// Whether this map can be <paramref name="earlier"/> or one of its successors: slots that it says were assigned by that map's version are assigned the same way there.
+    /// </summary>
+    public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
+        span.Since > earlier.Version
+        || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last && earlier.OwnerOf(span.Range.First) == OwnerOf(span.Range.First)));
+
     /// <inheritdoc/>
     public bool Equals(SlotMap? other) =>
         other is not null && Version == other.Version && Shards.SequenceEqual(other.Shards, StringComparer.Ordinal) && _owners.AsSpan().SequenceEqual(other._owners)

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Cluster;
@@ -33,6 +34,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string QuorumNodesManifest = "quorum-nodes-told/1";
     private const string LeaveAskedManifest = "leave-asked/1";
     private const string LeaveAnsweredManifest = "leave-answered/1";
+    private const string MapAskedManifest = "slot-map-asked/1";
+    private const string MapRecalledManifest = "slot-map-recalled/1";
 
     /// <summary>The longest text of a view; that of a sentinel with a hundred masters is a twentieth of it.</summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
@@ -65,6 +68,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         QuorumNodesTold => QuorumNodesManifest,
         LeaveAsked => LeaveAskedManifest,
         LeaveAnswered => LeaveAnsweredManifest,
+        SlotMapAsked => MapAskedManifest,
+        SlotMapRecalled => MapRecalledManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
     };
 
@@ -85,6 +90,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.MasterName);
                 if (m.Knows is { } known)
                     writer.Write(known);
+                WriteMemory(writer, m);
+                break;
+            case SlotMapRecalled m:
+                SlotMapLayout.Write(writer, m.Map);
                 break;
             case ShardsTold m:
                 SlotMapLayout.Write(writer, m.Map);
@@ -127,7 +136,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Port);
                 writer.Write(m.ConfigEpoch);
                 break;
-            case SentinelViewAsked:
+            case SentinelViewAsked or SlotMapAsked:
                 break;
             case SentinelView m:
                 WriteCompressed(writer, Encoding.UTF8.GetBytes(m.Json));
@@ -205,7 +214,11 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 ReadRoles(reader), reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadString())
             {
                 Knows = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
+                ClusterId = HasMore(reader) ? reader.ReadString() : "",
+                Witness = HasMore(reader) && reader.ReadBoolean() ? new DataWitness(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
             },
+            MapAskedManifest => new SlotMapAsked(),
+            MapRecalledManifest => new SlotMapRecalled(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node has handed in no slot map.")),
             ShardsManifest => ReadShardsTold(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
@@ -241,6 +254,20 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
     /// <summary>What was added to a layout stands at its end: nodes of earlier versions neither write nor read it.</summary>
     private static bool HasMore(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
+
+    private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
+    {
+        if (announcement is { ClusterId.Length: 0, Witness: null })
+            return;
+        writer.Write(announcement.ClusterId);
+        writer.Write(announcement.Witness is not null);
+        if (announcement.Witness is not { } witness)
+            return;
+        writer.Write(witness.ShardName);
+        writer.Write(witness.ShardSize);
+        writer.Write(witness.HasQuorum);
+        writer.Write(witness.MapVersion);
+    }
 
     private static void WriteHostnames(BinaryWriter writer, IReadOnlyList<Shard> shards)
     {

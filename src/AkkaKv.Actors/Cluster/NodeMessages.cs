@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Cluster;
@@ -16,7 +17,23 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 {
     /// <summary>In a cluster with shards: what the node knows of it, as <see cref="ClusterView.Digest"/>, so that it is only told what it does not know. Null: there are no shards.</summary>
     public long? Knows { get; init; }
+
+    /// <summary>What the node says about its cluster; see <see cref="ClusterIds"/>. Routers and earlier versions say nothing.</summary>
+    public string ClusterId { get; init; } = "";
+
+    /// <summary>What a data node remembers of the slot map; null from other roles and from earlier versions.</summary>
+    public DataWitness? Witness { get; init; }
+
+    /// <summary><see cref="Witness"/>, where a data node of an earlier version counts as one that remembers nothing.</summary>
+    internal DataWitness? Testimony => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataWitness(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
+
+/// <summary>A sentinel asks a data node for the slot map that it has announced. Earlier versions announce none, and are never asked.</summary>
+public sealed record SlotMapAsked : NodeMessage;
+
+/// <summary>A data node's answer to <see cref="SlotMapAsked"/>.</summary>
+/// <param name="Map">The newest map that it has seen.</param>
+public sealed record SlotMapRecalled(SlotMap Map) : NodeMessage;
 
 /// <summary>A sentinel's word on the shards: to all nodes when it changes, and to a node that knows something else.</summary>
 /// <param name="Map">Which shard has which slots; null: nothing new.</param>

@@ -291,7 +291,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
             system.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembers())), "seeds");
             if (settings.FoundShards is { } found && settings.Has(RoleSet.Data))
                 _place = system.ActorOf(PlaceActor.Props(settings, found, OnPlaceChanged), "place");
-            _node = system.ActorOf(NodeActor.Props(Announcement(), keyspace, sentinel, router), "node");
+            _node = system.ActorOf(NodeActor.Props(Announcement(), keyspace, sentinel, router, settings), "node");
         }
 
         if (settings.Cluster.Enabled && settings.Has(RoleSet.Data))

@@ -90,6 +90,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _server = new ServerControl(settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
         _traffic = traffic;
         _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory) { Fence = fence, OwesAnswers = _aof.Commits.OwesAnswers };
+        _replication.ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
         _streams = new WriteStreams(_replication, _aof);
         _engine = new CommandEngine(
             _store, inForce, _server, _replication, _streams, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));

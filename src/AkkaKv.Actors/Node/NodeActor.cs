@@ -5,8 +5,10 @@ using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Actors.Identity;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
+using AkkaKv.Settings;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Node;
@@ -34,6 +36,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
     private readonly Dictionary<Address, string> _shardsOfMembers = [];
+    private readonly ClusterMemory? _memory;
+    private ClusterRemembered? _remembered;
     private ClusterView _shards = ClusterView.Unknown;
     private DataNodeStatus? _status;
     private bool _isLeaving;
@@ -43,14 +47,18 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="keyspace">Learns who the master is.</param>
     /// <param name="sentinel">Learns of nodes and their states.</param>
     /// <param name="router">Learns where to forward.</param>
-    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router)
+    /// <param name="settings">The node's settings, which say where it remembers its cluster; null: it remembers nothing.</param>
+    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings)
     {
+        _memory = MemoryOf(settings);
         _self = self;
         _keyspace = keyspace;
         _sentinel = sentinel;
         _router = router;
         Receive<ClusterEvent.IMemberEvent>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
+        Receive<ClusterMemory.Written>(OnWritten);
+        Receive<SlotMapAsked>(_ => OnMapAsked());
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
         Receive<MasterLeaves>(OnMasterLeaves);
@@ -69,19 +77,36 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>How to make one; see the constructor.</summary>
-    public static Props Props(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router) =>
-        Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router));
+    /// <exception cref="NodeStartException">What the node remembers of its cluster cannot be read.</exception>
+    public static Props Props(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null)
+    {
+        // Here a damaged file ends the start, and not only the actor.
+        _ = MemoryOf(settings);
+        return Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings));
+    }
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         Timers.StartPeriodicTimer(nameof(Repeat), Repeat.Instance, RepeatInterval);
+        _memory?.Attach(Self, _log);
+        ShareMemory();
         AskSeeds();
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _cluster.Unsubscribe(Self);
+    protected override void PostStop()
+    {
+        _cluster.Unsubscribe(Self);
+        _memory?.Detach();
+    }
+
+    /// <summary>A process of another cluster is heard only when it says who it is.</summary>
+    protected override bool AroundReceive(Receive receive, object message) =>
+        (message is NodeMessage and not NodeAnnouncement && IsForeign(Sender.Path.Address)) || base.AroundReceive(receive, message);
+
+    private static ClusterMemory? MemoryOf(NodeSettings? settings) => settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel)) ? new ClusterMemory(settings) : null;
 
     private void OnMember(ClusterEvent.IMemberEvent e)
     {
@@ -94,6 +119,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (e is ClusterEvent.MemberRemoved)
         {
             _shardsOfMembers.Remove(address);
+            _memory?.Forget(address);
 
             // Who leaves sees all others go.
             if (_members.Remove(e.Member.UniqueAddress) && !_isLeaving)
@@ -114,10 +140,61 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Who this node is, and what it knows of the shards where there are some.</summary>
-    private NodeAnnouncement Announcement => _self.Knows is null ? _self : _self with { Knows = _shards.Digest };
+    private NodeAnnouncement Announcement
+    {
+        get
+        {
+            var self = _self.Knows is null ? _self : _self with { Knows = _shards.Digest };
+            return _memory?.Describe(self) ?? self;
+        }
+    }
+
+    private bool IsForeign(Address address) => _memory?.Foreign.Has(address) == true;
+
+    /// <summary>Tells the keyspace and the sentinel of this process what has changed. A sentinel tells a new id to all at once: until then they refuse its orders.</summary>
+    private void ShareMemory()
+    {
+        if (_memory is null)
+            return;
+        var (before, now) = (_remembered, new ClusterRemembered(_memory.Record.ClusterId, _memory.DurableMapVersion, _memory.Foreign));
+        if (now == before)
+            return;
+        _remembered = now;
+        _keyspace.Tell(now, Self);
+        _sentinel.Tell(now, Self);
+        if (before is null || before.ClusterId == now.ClusterId || _sentinel.IsNobody())
+            return;
+        var announcement = Announcement;
+        foreach (var address in _members.With(RoleNames.Sentinel).Union(_members.With(RoleNames.Data)))
+            Tell(address, announcement);
+    }
+
+    private void OnWritten(ClusterMemory.Written written)
+    {
+        _memory!.OnWritten(written);
+        ShareMemory();
+    }
+
+    private void OnMapAsked()
+    {
+        if (_memory?.Record.Map is { } map)
+            Sender.Tell(new SlotMapRecalled(map), Self);
+    }
 
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
+        if (_memory is { } memory)
+        {
+            memory.Hear(announcement, Sender.Path.Address, Environment.TickCount64);
+            ShareMemory();
+
+            // So a data node learns the id, or that it has come to the wrong cluster. Sentinels announce themselves to each other anyway.
+            if (!_sentinel.IsNobody() && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
+                Sender.Tell(Announcement, Self);
+            if (IsForeign(Sender.Path.Address))
+                return;
+        }
+
         if (announcement.Knows is not null)
             _shardsOfMembers[Sender.Path.Address] = announcement.MasterName;
         _sentinel.Tell(announcement, Sender);
@@ -126,7 +203,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <summary>A sentinel of this node tells everybody, another one this node.</summary>
     private void OnShards(ShardsTold told)
     {
-        var view = (told.Map is { } map ? _shards.With(map) : _shards).With(told.Shards);
+        var view = (told.Map is { } map && _memory?.Accept(map) != false ? _shards.With(map) : _shards).With(told.Shards);
         if (told.IsWhole)
             view = view.Only(told.Shards);
         if (view != _shards)
@@ -242,6 +319,16 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <summary>The sentinels see by it that the node is there. Nobody else is told: in a large cluster that would be too much.</summary>
     private void OnRepeat()
     {
+        if (_memory is { } memory)
+        {
+            memory.Hear(Announcement, _cluster.SelfAddress, Environment.TickCount64);
+            memory.Tick(_shards.Map is not null, Environment.TickCount64);
+            ShareMemory();
+
+            // The sentinel's actor may have been restarted.
+            _sentinel.Tell(_remembered, Self);
+        }
+
         var announcement = Announcement;
         TellRole(RoleNames.Sentinel, announcement);
         AskSeeds();
@@ -253,11 +340,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>
     /// A node that was killed is let in again only when all have agreed that its former process is gone. Its clients are back seconds before, and sentinels tell of the shards whoever
-    /// says who it is. A data node without a place has no clients, and is to get none before it is a member.
+    /// says who it is. A data node without a place has no clients, and is to get none before it is a member. One without the cluster's id cannot replicate, so it asks where there are no shards, too.
     /// </summary>
     private void AskSeeds()
     {
-        if (_self.Knows is null || (_self.MasterName.Length == 0 && _router.IsNobody()) || _isLeaving || _members.With(RoleNames.Sentinel).Any())
+        var needsAnswer = _self.Knows is null ? _memory is { IsPending: true } && _sentinel.IsNobody() : _self.MasterName.Length > 0 || !_router.IsNobody();
+        if (!needsAnswer || _isLeaving || _members.With(RoleNames.Sentinel).Any())
             return;
         foreach (var seed in _cluster.Settings.SeedNodes.Where(seed => !seed.Equals(_cluster.SelfAddress)))
             Tell(seed, Announcement);
@@ -293,8 +381,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    private void Tell(Address address, NodeMessage message) =>
-        VoiceOf(address).Tell(message, Self);
+    private void Tell(Address address, NodeMessage message)
+    {
+        if (message is NodeAnnouncement || !IsForeign(address))
+            VoiceOf(address).Tell(message, Self);
+    }
 
     private static ActorSelection VoiceOf(Address address) => Context.ActorSelection(new RootActorPath(address) / "user" / "node");
 

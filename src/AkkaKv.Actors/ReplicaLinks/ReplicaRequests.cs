@@ -1,13 +1,15 @@
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Actors.Identity;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>What replicas say to their master: PSYNC, SYNC and REPLCONF; and the master's one question, REPLCONF GETACK.</summary>
-internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum)
+internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterGuard guard)
 {
     private bool _hasAcknowledgements;
 
@@ -82,7 +84,8 @@ internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster 
         }
 
         var handshake = replicas.Handshake(session);
-        quorum.Heard(handshake);
+        if (ClusterIds.Match(guard.ClusterId, handshake.ClusterId))
+            quorum.Heard(handshake);
         session.Reply.SimpleString(Encoding.ASCII.GetBytes(handshake.Answer));
     }
 

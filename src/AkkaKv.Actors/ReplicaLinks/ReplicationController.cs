@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Identity;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
@@ -15,6 +16,7 @@ using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
+using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.ReplicaLinks;
@@ -36,6 +38,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly TlsContext _tls;
     private readonly List<UpkeepEffect> _upkeepEffects = [];
     private readonly PlannedFailover _failover;
+    private readonly ClusterGuard _guard = new();
 
     private TrafficCounters _fromMaster = new();
     private CommandEngine _engine = null!;
@@ -49,6 +52,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private bool _isReleased;
     private long _upkeptAt;
     private MasterRight _right = null!;
+
+    /// <summary>The master that an operator has named. It may belong to another cluster, as when data are copied from one to the other.</summary>
+    private (string Host, int Port)? _chosenByOperator;
 
     public ReplicationController(ReplicationSettings settings, GatewaySettings gateway, TlsContext tls, string directory)
     {
@@ -67,13 +73,27 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master = new FollowedMaster(_history, _replicas);
         Quorum = new ShardQuorum(settings.Quorum, gateway, directory, _history, settings.MasterName);
         _replicas.Quorum = _master.Quorum = Quorum;
-        _requests = new ReplicaRequests(_replicas, _master, Quorum);
+        _requests = new ReplicaRequests(_replicas, _master, Quorum, _guard);
         _upkeep = new StreamUpkeep((long)settings.PingPeriod.TotalMilliseconds);
         _failover = new PlannedFailover(_history, _replicas.Roster);
     }
 
     /// <summary>The node's part in the quorum of its shard.</summary>
     public ShardQuorum Quorum { get; }
+
+    /// <summary>What this node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    public string ClusterId
+    {
+        get => _guard.ClusterId;
+        set
+        {
+            if (value == _guard.ClusterId)
+                return;
+            _guard.ClusterId = value;
+            if (IsReplica)
+                _master.ChangeAccess(Introduce);
+        }
+    }
 
     /// <summary>Called on the keyspace's turn whenever role, master or link have changed.</summary>
     public Action? Changed { get; set; }
@@ -138,7 +158,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void Attach(CommandEngine engine, IActorContext context, TrafficCounters traffic)
     {
         _engine = engine;
-        _log = context.GetActorLog();
+        _log = _guard.Log = context.GetActorLog();
         _replicas.Attach(engine, context, _log);
         _replicas.HashSeedMark = () => HashSeedMark.Of(engine.Store.HashSeed);
         _fromMaster = new TrafficCounters(traffic);
@@ -414,6 +434,16 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public string? AbortFailover() => _failover.Abort();
 
     /// <inheritdoc/>
+    public string? RefusesOrder(ClientSession by) => SentinelIdentity.ClusterIdOf(by.Name) is { } clusterId ? _guard.Refusal("sentinel", by.Address, clusterId, Now) : null;
+
+    /// <inheritdoc/>
+    public string? ReplicaOf(ClientSession by, string host, int port)
+    {
+        _chosenByOperator = SentinelIdentity.ClusterIdOf(by.Name) is null ? (host, port) : null;
+        return ReplicaOf(host, port);
+    }
+
+    /// <inheritdoc/>
     public string? ReplicaOf(string? host, int port)
     {
         _failover.Drop();
@@ -436,7 +466,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     {
         if (session.Kind == SessionKind.Replica)
             return;
-        if (RefusesTakeover(session, request) is { } refusal)
+        if ((_guard.Refusal("replica", session.Address, _replicas.Handshake(session).ClusterId, Now) ?? RefusesTakeover(session, request)) is { } refusal)
         {
             session.Reply.Error(refusal);
             return;
@@ -465,7 +495,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <inheritdoc/>
     public ReplicationFacts GetFacts() =>
-        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : Fence, _failover.State, Now) with { Quorum = Quorum.Facts };
+        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : Fence, _failover.State, Now) with { Quorum = Quorum.Facts, ClusterId = ClusterId };
 
     /// <summary>PSYNC … FAILOVER: the master gives its role to this replica, which takes it. Returns why not, or null.</summary>
     private string? RefusesTakeover(ClientSession session, in Arguments request)
@@ -487,6 +517,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private void Follow(string host, int port, TakeoverRequest takeover = TakeoverRequest.None)
     {
         var nowMs = _engine.Server.UnixTimeMicroseconds / 1000;
+        if (_chosenByOperator != (host, port))
+            _chosenByOperator = null;
         var settings = Introduce(new UpstreamSettings(
             host,
             port,
@@ -505,6 +537,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>From where the master is connected to, and what it is told as this replica's address.</summary>
     private UpstreamSettings Introduce(UpstreamSettings settings) => settings with
     {
+        ClusterId = _chosenByOperator is null ? ClusterId : "",
         SourceAddress = _settings.SourceAddress,
         ListeningPort = _settings.AnnouncePort != 0 ? _settings.AnnouncePort : _gateway.ReachablePort,
         AnnouncedAddress = _settings.AnnounceHost.Length > 0 ? _settings.AnnounceHost : _gateway.AnnounceHost,
@@ -527,6 +560,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         if (_master.Settings is { } former)
             PromotedFrom?.Invoke(former.Host, former.Port);
         _master.Leave();
+        _chosenByOperator = null;
         _history.Promote(AttachedReplicas.NewId());
         _log.Info("MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", _history.Id, _history.SecondId, _history.SecondOffset);
         if (_master.Failed.Any)

@@ -6,6 +6,7 @@ using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Gateway;
+using AkkaKv.Actors.Identity;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Commands.Access;
 using AkkaKv.Network;
@@ -47,6 +48,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly EventHistory _events = new();
     private readonly ActorSelection _node = Context.ActorSelection("/user/node");
     private SentinelIdentity _identity;
+    private ClusterRemembered _cluster;
     private readonly TlsContext _tls;
     private Listeners? _listeners;
     private long _tiltSinceMs = -1;
@@ -59,6 +61,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _settings = settings;
         _tls = tls;
         _traffic = traffic;
+        _cluster = new ClusterRemembered(settings.Cluster.Enabled ? ClusterIds.Pending : "", 0, ForeignNodes.None);
         var file = new SentinelStateFile(settings.StateDirectory);
         _journal = new SentinelStateJournal(file, SentinelConfiguration.Identify(settings, file.Read()), _log);
         if (settings is { ConfigFile: { Length: > 0 } path, Membership: null })
@@ -84,7 +87,10 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         if (settings.HasShards && _voters is not null)
         {
             var agreement = new SlotAgreement(
-                _myId, _voters, _journal.State.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], SentinelClock.NowMs, SentinelSlots.NewSeed);
+                _myId, _voters, _journal.State.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], SentinelClock.NowMs, SentinelSlots.NewSeed)
+            {
+                Witnesses = new DataWitnesses(),
+            };
             _slots = new SentinelSlots(agreement, _journal, ScheduleWrite, _peers, Self, told => _node.Tell(told, Self), _log);
         }
 
@@ -142,8 +148,14 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _confFile?.Write();
     }
 
+    /// <summary>A process of another cluster gets no lease, and its votes do not count.</summary>
+    protected override bool AroundReceive(Receive receive, object message) =>
+        (message is NodeMessage or PeerMessage or LeaseMessage or SlotMessage && _cluster.Foreign.Has(Sender.Path.Address)) || base.AroundReceive(receive, message);
+
     private void ReceiveFromNode()
     {
+        Receive<ClusterRemembered>(OnCluster);
+        Receive<SlotMapRecalled>(OnMapRecalled);
         Receive<Listen>(_ => OnListen());
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<DataNodeStatus>(OnStatus);
@@ -235,10 +247,24 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         return Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{Guid.NewGuid():N}";
     }
 
+    private void OnCluster(ClusterRemembered cluster)
+    {
+        _cluster = cluster;
+        if (_identity.ClusterId != cluster.ClusterId)
+            OnOptions(_masters.Options);
+    }
+
+    private void OnMapRecalled(SlotMapRecalled recalled)
+    {
+        _slots?.Hear(recalled);
+        OnSlots(null);
+    }
+
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
         if (_slots is not null)
         {
+            _slots.Hear(announcement, Sender, _cluster.ClusterId);
             foreach (var master in _growth.Hear(announcement, _slots.View))
                 _slots.Learn(master);
             _places?.Hear(announcement, Sender, _slots, SentinelClock.NowMs);
@@ -408,6 +434,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var host = options.AnnounceIp.Length > 0 ? options.AnnounceIp : sentinel.ReachableHost;
         return new SentinelIdentity(_myId, new InstanceAddress(host, port))
         {
+            ClusterId = _cluster.ClusterId,
             TellsAddresses = options is { ResolveHostnames: true, AnnounceHostnames: false },
             Credentials = options.SentinelPassword.Length > 0
                 ? new SentinelCredentials(options.SentinelUser, options.SentinelPassword)
@@ -478,7 +505,10 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
             _tiltSinceMs < 0 ? -1 : (SentinelClock.NowMs - _tiltSinceMs) / 1000,
             _masters.SimulatedFailures,
             _scripts.RunningCount,
-            _scripts.Jobs.Count);
+            _scripts.Jobs.Count)
+        {
+            ClusterId = _cluster.ClusterId,
+        };
     }
 
     private void Log(EventLevel level, string line)

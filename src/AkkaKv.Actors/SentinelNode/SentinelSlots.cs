@@ -21,10 +21,15 @@ namespace AkkaKv.Actors.SentinelNode;
 internal sealed class SentinelSlots(
     SlotAgreement agreement, SentinelStateJournal journal, Action scheduleWrite, SentinelPeers peers, IActorRef self, Action<ShardsTold> tell, ILoggingAdapter log)
 {
+    /// <summary>How long the sentinel is without a map before it says why, and how often it says so again.</summary>
+    private const long ExplainAfterMs = 5_000;
+    private const long ExplainEveryMs = 30_000;
+
     private readonly Queue<SlotEffect> _todo = new();
     private readonly List<SlotEffect> _outbox = [];
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
+    private long _explainAt = SentinelClock.NowMs + ExplainAfterMs;
     private long _acceptedVersion = agreement.AcceptedVersion;
 
     /// <summary>What this sentinel tells the nodes.</summary>
@@ -49,12 +54,40 @@ internal sealed class SentinelSlots(
             _todo.Enqueue(effect);
         _outbox.Clear();
         Perform();
+        if (SentinelClock.NowMs < _explainAt || agreement.Obstacle is not { } obstacle)
+            return;
+        _explainAt = SentinelClock.NowMs + ExplainEveryMs;
+        log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
+    }
+
+    /// <summary>A process has announced itself. A data node of this cluster that has seen a newer map than this sentinel is asked for it.</summary>
+    /// <param name="announcement">What it says.</param>
+    /// <param name="node">Its actor.</param>
+    /// <param name="clusterId">What this sentinel says about its own cluster.</param>
+    public void Hear(NodeAnnouncement announcement, IActorRef node, string clusterId)
+    {
+        if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
+            return;
+        witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, SentinelClock.NowMs);
+        var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
+        if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
+            node.Tell(new SlotMapAsked(), self);
+        agreement.WitnessesChanged(SentinelClock.NowMs);
+    }
+
+    /// <summary>A data node hands in its map.</summary>
+    public void Hear(SlotMapRecalled recalled)
+    {
+        if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
+            log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
+        agreement.Witnesses?.Hear(recalled.Map);
+        agreement.WitnessesChanged(SentinelClock.NowMs);
     }
 
     /// <summary>A data node asks for a change of the map. Where it is not possible any more nothing happens: the node hears of the newer map, or asks again.</summary>
     public void Change(SlotChange change)
     {
-        if (!agreement.MayPropose || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)
+        if (!agreement.MayPropose || agreement.IsBehindDataNodes || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)
             return;
         agreement.Propose(next);
         Step(null);

@@ -31,6 +31,12 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>What is known of all shards. While it is not complete, nobody is told anything of it.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
+    /// <summary>The version of the slot map that the host has on its disk; null: it keeps none.</summary>
+    public long? DurableMapVersion { get; set; }
+
+    /// <summary>Whether the disk has the map of <see cref="View"/>. Keys are deleted only by such a map, so that sentinels that lose their state can learn who has them now.</summary>
+    public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
+
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
     public bool IsKnown { get; private set; }
 

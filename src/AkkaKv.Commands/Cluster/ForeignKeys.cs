@@ -99,7 +99,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
     public bool RemoveSome(long nowMs)
     {
         // Without a lease the slot map may be stale, so delete nothing.
-        if (!(_isNews || _isRemoving) || engine.Cluster is not { View.Map: not null } cluster || !engine.ExpiresKeys(nowMs))
+        if (!(_isNews || _isRemoving) || engine.Cluster is not { View.Map: not null, IsMapDurable: true } cluster || !engine.ExpiresKeys(nowMs))
         {
             return false;
         }

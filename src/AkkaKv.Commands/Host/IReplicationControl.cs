@@ -58,6 +58,12 @@ public interface IReplicationControl
     /// <summary>REPLICAOF: become a replica of that address, or a master when <paramref name="host"/> is null. Returns an error's text, or null.</summary>
     string? ReplicaOf(string? host, int port);
 
+    /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
+    string? ReplicaOf(ClientSession by, string host, int port) => ReplicaOf(host, port);
+
+    /// <summary>The error for REPLICAOF or FAILOVER from a sentinel of another cluster; null: the session may give orders.</summary>
+    string? RefusesOrder(ClientSession by) => null;
+
     /// <summary>
     /// A command got no memory when it may have changed something already, or could not be executed on a replica: what was propagated is not what is
     /// stored, and whoever follows this history must get everything anew.
@@ -177,6 +183,9 @@ public sealed record ReplicationFacts
 
     /// <summary>The quorum; null: the shard has none.</summary>
     public QuorumFacts? Quorum { get; init; }
+
+    /// <summary>What the node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    public string ClusterId { get; init; } = "";
 
     /// <summary>INFO's word for FAILOVER: <c>no-failover</c>, <c>waiting-for-sync</c> or <c>failover-in-progress</c>.</summary>
     public string FailoverState { get; init; } = "no-failover";

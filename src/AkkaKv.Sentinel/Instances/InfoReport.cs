@@ -7,6 +7,9 @@ internal sealed class InfoReport
 {
     public string? RunId { get; private set; }
 
+    /// <summary>What an AkkaKv node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    public string ClusterId { get; private set; } = "";
+
     public InstanceRole? Role { get; private set; }
 
     public string? MasterHost { get; private set; }
@@ -71,6 +74,9 @@ internal sealed class InfoReport
         {
             case "run_id":
                 RunId = value.ToString();
+                break;
+            case "cluster_id":
+                ClusterId = value.ToString();
                 break;
             case "role":
                 Role = value switch { "master" => InstanceRole.Master, "slave" => InstanceRole.Replica, _ => null };

@@ -1,3 +1,5 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -11,6 +13,9 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class InstanceLink
 {
+    /// <summary>A node of this cluster learns the id within a second of its start; one that takes longer belongs to another, or is cut off.</summary>
+    private const long PendingMaxMs = 5_000;
+
     private readonly MonitorState _monitor;
     private LinkState _state = LinkState.Closed;
     private long _stateSince;
@@ -19,6 +24,9 @@ internal sealed class InstanceLink
     private bool _wasUp;
     private long _atWorkAt = long.MinValue;
     private string _lastError = "";
+    private string _introducedWith = "";
+    private long? _unmatchedSince;
+    private bool _isForeign;
     private readonly Queue<long> _infoAsked = new();
 
     public InstanceLink(MonitorState monitor, InstanceAddress address)
@@ -102,6 +110,11 @@ internal sealed class InstanceLink
                 Maintain(infoPeriodMs);
                 return;
             case LinkState.Up:
+                if (_introducedWith != _monitor.Identity.ClusterId)
+                {
+                    Introduce();
+                    RequestInfoSoon();
+                }
                 if (now >= PingDueAt)
                     Ping();
                 if (now >= InfoDueAt(infoPeriodMs))
@@ -126,9 +139,31 @@ internal sealed class InstanceLink
         var settings = _monitor.Settings;
         if (settings.AuthPassword is { } password)
             Send(CommandTag.Introduction, settings.AuthUser is { } user ? ["AUTH", user, password] : ["AUTH", password]);
-        Send(CommandTag.Introduction, "CLIENT", "SETNAME", _monitor.Identity.ConnectionName("cmd"));
+        Introduce();
         Ping();
         RequestInfo();
+    }
+
+    /// <summary>
+    /// The instance has said in INFO which cluster it belongs to. Returns whether the rest of that INFO is about a node of this one. While a node of another cluster has the address, the
+    /// instance that had it counts as silent, and nothing is sent that would change the other node.
+    /// </summary>
+    public bool Identify(string clusterId)
+    {
+        var own = _monitor.Identity.ClusterId;
+        _unmatchedSince = ClusterIds.Match(own, clusterId) ? null : _unmatchedSince ?? _monitor.Now;
+        var isForeign = ClusterIds.Conflict(own, clusterId) || (ClusterIds.IsId(own) && _monitor.Now - _unmatchedSince >= PendingMaxMs);
+        if (isForeign && !_isForeign)
+        {
+            PingPendingSince ??= _monitor.Now;
+            _monitor.Outbox.Add(new WriteLog(
+                EventLevel.Warning,
+                $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and gets no orders. "
+                + "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; its data may then be replaced by this cluster's"));
+        }
+
+        _isForeign = isForeign;
+        return _unmatchedSince is null;
     }
 
     public void Failed(LinkFailure reason)
@@ -166,6 +201,8 @@ internal sealed class InstanceLink
 
     public void Send(CommandTag tag, params string[] arguments)
     {
+        if (_isForeign && tag is not (CommandTag.Introduction or CommandTag.Ping or CommandTag.Info))
+            return;
         PendingCommands++;
         arguments[0] = _monitor.Settings.CommandNames.Of(arguments[0]);
         _monitor.Outbox.Add(new SendCommand(Number, tag, arguments));
@@ -181,7 +218,7 @@ internal sealed class InstanceLink
             return;
         LastReplyAt = _monitor.Now;
         _lastError = reply.Kind == ReplyKind.Error ? reply.Text : "";
-        if (!IsSignOfLife(reply))
+        if (_isForeign || !IsSignOfLife(reply))
             return;
         NoteLateness();
         LastOkReplyAt = _monitor.Now;
@@ -225,7 +262,7 @@ internal sealed class InstanceLink
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked
         ? asked + Math.Max(infoPeriodMs, _monitor.Timings.PingPeriodMs)
-        : (InfoRequestedAt ?? _stateSince) + infoPeriodMs;
+        : (InfoRequestedAt ?? _stateSince) + (_unmatchedSince is null ? infoPeriodMs : Math.Min(infoPeriodMs, PingPeriodMs));
 
     private long HalfOpenAt => PingPendingSince is not null && SilentSince is { } since
         ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.Patience.LimitMs / 2) + 1
@@ -239,6 +276,12 @@ internal sealed class InstanceLink
     }
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;
+
+    private void Introduce()
+    {
+        _introducedWith = _monitor.Identity.ClusterId;
+        Send(CommandTag.Introduction, "CLIENT", "SETNAME", _monitor.Identity.OrderConnectionName);
+    }
 
     private void Drop()
     {

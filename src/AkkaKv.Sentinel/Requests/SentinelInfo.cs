@@ -38,7 +38,11 @@ public sealed record SentinelFacts(
     long TiltSinceSeconds,
     int SimulatedFailures,
     int RunningScripts,
-    int QueuedScripts);
+    int QueuedScripts)
+{
+    /// <summary>What the sentinel says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    public string ClusterId { get; init; } = "";
+}
 
 /// <summary>INFO of a sentinel: sections server, clients, stats, cpu and sentinel, with Redis's field names.</summary>
 public static class SentinelInfo
@@ -112,6 +116,8 @@ public static class SentinelInfo
         yield return ("sentinel_running_scripts", Text(facts.RunningScripts));
         yield return ("sentinel_scripts_queue_length", Text(facts.QueuedScripts));
         yield return ("sentinel_simulate_failure_flags", Text(facts.SimulatedFailures));
+        if (facts.ClusterId.Length > 0)
+            yield return ("cluster_id", facts.ClusterId);
         for (var index = 0; index < masters.Count; index++)
         {
             var master = masters[index];

@@ -7,8 +7,11 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
 
     public void OnInfo(WatchedInstance instance, string text)
     {
+        var report = InfoReport.Parse(text);
+        if (!instance.Link.Identify(report.ClusterId))
+            return;
         instance.InfoText = text;
-        Apply(instance, InfoReport.Parse(text), instance.Link.InfoAnswerAskedAt ?? monitor.Now);
+        Apply(instance, report, instance.Link.InfoAnswerAskedAt ?? monitor.Now);
     }
 
     public void OnStatus(NodeStatus status)

@@ -12,6 +12,8 @@ namespace AkkaKv.Sentinel;
 /// to the proposer's next ballot as well: so the second of two changes by the same sentinel takes one round.</para>
 /// <para>A sentinel that has never accepted a map is a newcomer: perhaps its disk was lost, and with it what it had promised. Its word counts only when all voters have given theirs, as they
 /// do when a cluster starts for the first time.</para>
+/// <para>If the newcomers are a majority, all that had accepted the newest map may be among them. Then the map comes from the data nodes (<see cref="Witnesses"/>), and nothing is agreed
+/// until enough of those have spoken.</para>
 /// <para>Time is monotonic milliseconds.</para>
 /// </remarks>
 public sealed class SlotAgreement
@@ -47,6 +49,8 @@ public sealed class SlotAgreement
     private Ballot _largestHeard;
     private Ballot _chosenIn = Ballot.None;
     private (Ballot In, SlotMap? Map) _latest;
+    private bool _hasNone;
+    private string? _missingWitnesses;
     private ulong _random;
     private long _now;
     private long _tryAt;
@@ -78,7 +82,17 @@ public sealed class SlotAgreement
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
     /// <summary>All voters have said that there has never been a map: shards that nobody declares may be the first ones.</summary>
-    public bool HasNone { get; private set; }
+    public bool HasNone => _hasNone && Witnesses?.HasPast != true;
+
+    /// <summary>What the data nodes remember; <see cref="WitnessesChanged"/> is to be called when they have spoken. Null: there are none to ask.</summary>
+    public DataWitnesses? Witnesses { get; init; }
+
+    /// <summary>Why this voter has no map, in words for an operator; null: it has one, or there is none.</summary>
+    public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
+        : _missingWitnesses ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
+
+    /// <summary>Whether a data node has seen a newer map than this sentinel has accepted.</summary>
+    public bool IsBehindDataNodes => Witnesses?.Newest?.Version > AcceptedVersion;
 
     /// <summary>Whether a proposal of this sentinel is under way.</summary>
     public bool IsProposing => _wanted is not null;
@@ -96,6 +110,24 @@ public sealed class SlotAgreement
             throw new InvalidOperationException("Only a voter can change the slot map.");
         _wanted = next;
         _tryAt = _now;
+    }
+
+    /// <summary>Data nodes have spoken: opens a ballot soon if that can achieve something now.</summary>
+    public void WitnessesChanged(long now)
+    {
+        _now = Math.Max(now, _now);
+        if (!MayPropose)
+            return;
+        if (_missingWitnesses is not null && FindMissingWitnesses(NewestKnown()) is null)
+        {
+            _missingWitnesses = null;
+            _tryAt = Math.Min(_tryAt, _now + Pause());
+        }
+        else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
+        {
+            // Usually the news is only late, and ends this before it begins.
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + Pause());
+        }
     }
 
     /// <summary>Takes in a message, or lets time pass, and appends what is to be done.</summary>
@@ -224,18 +256,39 @@ public sealed class SlotAgreement
         if (!IsEnough(_joined))
             return;
 
+        var newest = NewestKnown();
+        _missingWitnesses = _newcomers.Count >= _voters.Majority ? FindMissingWitnesses(newest) : null;
+        if (_missingWitnesses is not null)
+            return;
+
         // What was accepted last may have been accepted by too few: it is brought to its end before anything else.
         var next = _wanted ?? _first;
-        _proposed = next?.Version == (_latest.Map?.Version ?? 0) + 1 ? next : _latest.Map;
+        _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
         {
             // There is nothing to agree on.
-            HasNone = true;
+            _hasNone = true;
             End();
             return;
         }
 
         Propose(_ballot, _proposed);
+    }
+
+    /// <summary>The map that was accepted last. A data node knows a newer one only if the sentinels have lost state, or were restored from a backup.</summary>
+    private SlotMap? NewestKnown() => RestoredOver(_latest.Map) ?? _latest.Map;
+
+    private SlotMap? RestoredOver(SlotMap? accepted) =>
+        Witnesses?.Newest is { } seen && (accepted is null || (seen.Version > accepted.Version && seen.Follows(accepted))) ? seen : null;
+
+    private string? FindMissingWitnesses(SlotMap? newest)
+    {
+        Witnesses?.Expire(_now);
+
+        // A first map that only some have accepted is still being founded.
+        return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
+            ? Witnesses?.ObstacleToFounding(_first?.Shards ?? [], _now)
+            : Witnesses?.ObstacleToRestoring(newest);
     }
 
     private void OnAccepted(SlotMapAccepted accepted)
@@ -287,7 +340,7 @@ public sealed class SlotAgreement
             _chosenIn = ballot;
         if (map.Version <= (Chosen?.Version ?? 0))
             return;
-        (Chosen, HasNone) = (map, false);
+        (Chosen, _hasNone, _missingWitnesses) = (map, false, null);
         _outbox.Add(new SlotsLearned(map));
         _repeatAt = _now + RepeatMs;
         if (AcceptedVersion <= map.Version)

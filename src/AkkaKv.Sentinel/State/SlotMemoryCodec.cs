@@ -16,33 +16,43 @@ internal static class SlotMemoryCodec
         if (memory.Accepted is { } map)
         {
             WriteBallot(json, "accepted-in", memory.AcceptedIn);
-            json.WriteNumber("version", map.Version);
-            json.WriteStartArray("shards");
-            foreach (var shard in map.Shards)
-            {
-                json.WriteStartObject();
-                json.WriteString("name", shard);
-                json.WriteString("slots", string.Join(' ', map.SpansOf(shard)));
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-            if (map.Moves.Count > 0)
-                WriteMoves(json, map.Moves);
+            WriteMap(json, map);
         }
 
         json.WriteEndObject();
+    }
+
+    /// <summary>Writes the members of a map into the object that is open.</summary>
+    public static void WriteMap(Utf8JsonWriter json, SlotMap map)
+    {
+        json.WriteNumber("version", map.Version);
+        json.WriteStartArray("shards");
+        foreach (var shard in map.Shards)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", shard);
+            json.WriteString("slots", string.Join(' ', map.SpansOf(shard)));
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        if (map.Moves.Count > 0)
+            WriteMoves(json, map.Moves);
     }
 
     /// <exception cref="FormatException">That is no map.</exception>
     public static SlotMemory Read(JsonElement slots)
     {
         var promised = ReadBallot(slots.GetProperty("promised"));
-        if (!slots.TryGetProperty("version", out var version))
-            return new SlotMemory(promised, Ballot.None, null);
+        return slots.TryGetProperty("version", out _) ? new SlotMemory(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots)) : new SlotMemory(promised, Ballot.None, null);
+    }
+
+    /// <exception cref="FormatException">That is no map.</exception>
+    public static SlotMap ReadMap(JsonElement slots)
+    {
         var shards = slots.GetProperty("shards").EnumerateArray()
             .Select(shard => (shard.GetProperty("name").GetString() ?? "", ReadSpans(shard.GetProperty("slots").GetString() ?? ""))).ToList();
-        return new SlotMemory(promised, ReadBallot(slots.GetProperty("accepted-in")), SlotMap.Of(version.GetInt64(), shards, slots.TryGetProperty("moves", out var moves) ? [.. moves.EnumerateArray().Select(ReadMove)] : []));
+        return SlotMap.Of(slots.GetProperty("version").GetInt64(), shards, slots.TryGetProperty("moves", out var moves) ? [.. moves.EnumerateArray().Select(ReadMove)] : []);
     }
 
     private static void WriteMoves(Utf8JsonWriter json, IReadOnlyList<SlotMove> moves)

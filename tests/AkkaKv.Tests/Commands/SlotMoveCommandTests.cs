@@ -118,6 +118,22 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
+    public void What_has_moved_is_removed_only_when_the_map_is_on_the_disk()
+    {
+        SlotMap moved = First.Begin(Move)!.Complete("m1")!;
+        _source.Line("SET hello 1");
+        _source.Engine.Cluster!.DurableMapVersion = moved.Version - 1;
+        Learn(_source, First.Begin(Move)!);
+        Learn(_source, moved);
+        RemoveForeignKeys(_source);
+        Assert.Equal(1, _source.Store[0].Count);
+
+        _source.Engine.Cluster.DurableMapVersion = moved.Version;
+        RemoveForeignKeys(_source);
+        Assert.Equal(0, _source.Store[0].Count);
+    }
+
+    [Fact]
     public void What_has_moved_is_removed_and_what_was_never_moved_stays()
     {
         _source.Line("SET hello 1");

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Node;
@@ -23,6 +24,8 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new ShareAsked(new ShareToMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
         new MasterChanged("mymaster", "db-1.example", 65535, 42),
         new MasterLeaves("mymaster"),
+        new SlotMapAsked(),
+        new SlotMapRecalled(SlotMap.Even(["shard1", "shard2"])),
         new SentinelViewAsked(),
         new SentinelView("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelView(new string(' ', 300_000)),
@@ -47,6 +50,18 @@ public sealed class NodeMessageSerializerTests : IDisposable
 
         Assert.Equal(announcement.Roles.AsEnumerable(), back.Roles.AsEnumerable());
         Assert.Equal(announcement with { Roles = back.Roles }, back);
+    }
+
+    [Fact]
+    public void What_a_node_remembers_stands_behind_the_announcement_of_earlier_versions()
+    {
+        var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = 5 };
+        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7) };
+
+        var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
+
+        Assert.Equal(announcement with { Roles = back.Roles }, back);
+        Assert.True(_serializer.ToBinary(announcement).AsSpan().StartsWith(_serializer.ToBinary(earlier)));
     }
 
     [Fact]

@@ -112,6 +112,78 @@ public sealed class SlotAgreementTests
     }
 
     /// <summary>The sentinels, their disks and the network between them, in virtual time.</summary>
+    [Fact]
+    public void Sentinels_without_state_found_no_map_before_data_nodes_have_spoken()
+    {
+        var world = new World(seed: 5, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        world.Run(10_000);
+        Assert.Null(world.Newest);
+        Assert.Contains("too few data nodes of a, b", world.ObstacleOf(0), StringComparison.Ordinal);
+
+        world.Testify(null, "a", 1, 2);
+        world.Testify(null, "b", 4, 5);
+        world.Run(2_000);
+        Assert.Equal(SlotMap.Even(["a", "b"]), world.Newest);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Sentinels_that_lost_their_disks_learn_the_newest_map_from_the_data_nodes(int lost)
+    {
+        World world = WithThirdSentinelBehind(out SlotMap first, out SlotMap newest);
+        for (int i = 0; i < 3; i++)
+        {
+            world.Stop(i);
+            if (i < lost)
+            {
+                world.LoseDisk(i);
+            }
+
+            world.Start(i);
+        }
+
+        // One node of each shard has missed the change, and they come first.
+        world.Testify(first, "a", 1);
+        world.Testify(first, "b", 4);
+        world.Run(3_000);
+        Assert.All((int[])[0, 1, 2], i => Assert.Null(world.ChosenBy(i)));
+
+        world.Testify(first, "a", 1);
+        world.Testify(first, "b", 4);
+        world.Testify(newest, "a", 2);
+        world.Testify(newest, "b", 5);
+        world.Run(3_000);
+        Assert.All((int[])[0, 1, 2], i => Assert.Equal(newest, world.ChosenBy(i)));
+    }
+
+    [Fact]
+    public void Sentinels_that_were_restored_from_a_backup_catch_up_with_the_data_nodes()
+    {
+        World world = WithThirdSentinelBehind(out _, out SlotMap restored);
+        SlotMap newer = restored.With([new SlotRange(0, 99)], "b");
+
+        world.Testify(newer, "a", 1);
+        world.Run(4_000);
+
+        Assert.Equal(newer, world.ChosenBy(0));
+    }
+
+    private static World WithThirdSentinelBehind(out SlotMap first, out SlotMap newest)
+    {
+        var world = new World(seed: 6, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        world.Testify(null, "a", 1, 2);
+        world.Testify(null, "b", 4, 5);
+        world.Run(2_000);
+        first = world.Newest!;
+        world.Stop(2);
+        world.Propose(0, first.With([new SlotRange(100, 199)], "b"));
+        world.Run(2_000);
+        newest = world.Newest!;
+        Assert.Equal(2, newest.Version);
+        return world;
+    }
+
     private sealed class World
     {
         private const int DelayMaxMs = 60;
@@ -123,10 +195,12 @@ public sealed class SlotAgreementTests
         private readonly int[] _starts;
         private readonly PriorityQueue<(int To, int Start, SlotMessage Message), long> _network = new();
         private readonly Dictionary<long, SlotMap> _chosen = [];
+        private readonly bool _withWitnesses;
         private long _now = 1_000;
 
-        public World(int seed, int sentinels)
+        public World(int seed, int sentinels, bool withWitnesses = false)
         {
+            _withWitnesses = withWitnesses;
             _random = new Random(seed);
             _voters = DeclaredVoters.Of([.. Enumerable.Range(0, sentinels).Select(Name)]);
             _sentinels = new SlotAgreement?[sentinels];
@@ -150,7 +224,37 @@ public sealed class SlotAgreementTests
 
         public SlotMap? ChosenBy(int i) => _sentinels[i]?.Chosen;
 
-        public void Start(int i) => _sentinels[i] ??= new SlotAgreement(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64());
+        public void Start(int i) => _sentinels[i] ??= new SlotAgreement(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64())
+        {
+            Witnesses = _withWitnesses ? new DataWitnesses() : null,
+        };
+
+        public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
+
+        /// <summary>Nodes of a shard of three tell all sentinels which map they have.</summary>
+        public void Testify(SlotMap? map, string shard, params int[] ports)
+        {
+            foreach (SlotAgreement sentinel in _sentinels.OfType<SlotAgreement>())
+            {
+                foreach (int port in ports)
+                {
+                    sentinel.Witnesses!.Hear(new ShardNode("host", port), new DataWitness(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
+                }
+
+                if (map is not null)
+                {
+                    sentinel.Witnesses!.Hear(map);
+                }
+
+                sentinel.WitnessesChanged(_now);
+            }
+        }
+
+        public void Propose(int i, SlotMap next)
+        {
+            _sentinels[i]!.Propose(next);
+            Step(i, null);
+        }
 
         public void Stop(int i)
         {

@@ -35,6 +35,11 @@ internal static class ReplicationInfo
         }
 
         text.Field("master_failover_state", facts.FailoverState);
+        if (facts.ClusterId.Length > 0)
+        {
+            text.Field("cluster_id", facts.ClusterId);
+        }
+
         if (facts.Lease is { } lease)
         {
             text.Field("write_lease", lease.Right switch { WriteRight.Granted => "held", WriteRight.Awaited => "awaited", _ => "lost" });

@@ -10,6 +10,12 @@ internal static class FailoverCommand
     public static void Run(CommandContext context)
     {
         IReplicationControl replication = context.Engine.Replication;
+        if (replication.RefusesOrder(context.Session) is { } refusal)
+        {
+            context.Reply.Error(refusal);
+            return;
+        }
+
         if (context.Args.Count == 2 && context.IsWord(1, "ABORT"u8))
         {
             Answer(context, replication.AbortFailover());

@@ -42,6 +42,12 @@ internal static class ReplicationCommands
     public static void ReplicaOf(CommandContext context)
     {
         IReplicationControl replication = context.Engine.Replication;
+        if (replication.RefusesOrder(context.Session) is { } refusal)
+        {
+            context.Reply.Error(refusal);
+            return;
+        }
+
         if (replication.IsFailingOver)
         {
             context.Reply.Error("ERR REPLICAOF not allowed while failing over."u8);
@@ -69,7 +75,7 @@ internal static class ReplicationCommands
                 return;
             }
 
-            error = WhyNotOf(context, host, (int)port) ?? replication.ReplicaOf(host, (int)port);
+            error = WhyNotOf(context, host, (int)port) ?? replication.ReplicaOf(context.Session, host, (int)port);
         }
 
         Answer(context, error);

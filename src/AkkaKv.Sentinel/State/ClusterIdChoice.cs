@@ -1,0 +1,54 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>How a sentinel without a cluster id gets one from the data nodes, or creates it.</summary>
+/// <remarks>
+/// Only the voter with the smallest id creates one, and only while every other voter and enough data nodes say that they have none. So a cluster gets one id however its
+/// processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
+/// </remarks>
+/// <param name="myId">This sentinel.</param>
+/// <param name="voters">The ids of the declared voters, without Redis Sentinels; empty: none are declared, and the sentinels that are heard stand for them.</param>
+public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
+{
+    /// <summary>Processes speak every second: in this time all that are there have spoken.</summary>
+    private const long SettleMs = 2_000;
+
+    private const long SilenceMaxMs = 3_000;
+
+    private readonly Dictionary<string, (string ClusterId, long At)> _sentinels = new(StringComparer.Ordinal);
+    private readonly Dictionary<ShardNode, string> _recorded = [];
+    private readonly DataWitnesses _witnesses = new();
+    private long? _recordedSince;
+    private long? _blankSince;
+
+    /// <summary>Another sentinel has announced itself without an id: it says <see cref="ClusterIds.Pending"/>, or nothing.</summary>
+    public void HearSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
+
+    /// <summary>A data node has announced itself.</summary>
+    public void HearDataNode(ShardNode node, string clusterId, DataWitness witness, long now)
+    {
+        _witnesses.Hear(node, witness, now);
+        if (!ClusterIds.IsId(clusterId))
+            return;
+        _recorded[node] = clusterId;
+        _recordedSince ??= now;
+    }
+
+    /// <summary>The id that most data nodes have; null: none yet. A single node may have another cluster's disk, so the others get time to speak.</summary>
+    public string? Recall(long now) => now - _recordedSince >= SettleMs
+        ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
+        : null;
+
+    /// <summary>Whether this sentinel is to create the id now. To be asked every second.</summary>
+    public bool MayCreate(long now)
+    {
+        _witnesses.Expire(now);
+        var others = (voters.Count > 0 ? voters : [.. _sentinels.Keys.Where(id => now - _sentinels[id].At < SilenceMaxMs)]).Where(id => id != myId);
+        var isBlank = _recorded.Count == 0 && _witnesses.HasWorkingShard && others.All(id => string.CompareOrdinal(myId, id) < 0 && IsPending(id, now));
+        _blankSince = isBlank ? _blankSince ?? now : null;
+        return now - _blankSince >= SettleMs;
+    }
+
+    private bool IsPending(string sentinelId, long now) => _sentinels.TryGetValue(sentinelId, out var heard) && heard.ClusterId == ClusterIds.Pending && now - heard.At < SilenceMaxMs;
+}

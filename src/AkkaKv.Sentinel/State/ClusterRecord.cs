@@ -1,0 +1,59 @@
+using System.Text.Json;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>What a data node or a sentinel keeps on disk about the cluster that it belongs to.</summary>
+/// <param name="ClusterId">The cluster's id, or <see cref="ClusterIds.Pending"/>.</param>
+/// <param name="Map">The newest slot map that a data node has seen; null: none.</param>
+public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
+{
+    private const int Format = 1;
+
+    /// <summary>The record of a process without the file: it is new, lost its disk, or ran a version that kept none.</summary>
+    public static readonly ClusterRecord Blank = new(ClusterIds.Pending, null);
+
+    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
+    /// <exception cref="FormatException">The bytes are not a complete record.</exception>
+    public static ClusterRecord Decode(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(bytes);
+            var root = document.RootElement;
+            if (root.GetProperty("format").GetInt32() is var format and not Format)
+                throw new FormatException($"it has format {format}, and this version reads format {Format}");
+            var id = root.GetProperty("cluster-id").GetString() ?? "";
+            return id == ClusterIds.Pending || ClusterIds.IsId(id)
+                ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotMemoryCodec.ReadMap(slots) : null)
+                : throw new FormatException($"'{id}' is not a cluster id");
+        }
+        catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException or OverflowException)
+        {
+            throw new FormatException(problem.Message, problem);
+        }
+    }
+
+    /// <summary>The bytes to write: JSON with a format number.</summary>
+    public byte[] Encode()
+    {
+        using var stream = new MemoryStream();
+        using (var json = new Utf8JsonWriter(stream, new JsonWriterOptions { Indented = true }))
+        {
+            json.WriteStartObject();
+            json.WriteNumber("format", Format);
+            json.WriteString("cluster-id", ClusterId);
+            if (Map is { } map)
+            {
+                json.WriteStartObject("slots");
+                SlotMemoryCodec.WriteMap(json, map);
+                json.WriteEndObject();
+            }
+
+            json.WriteEndObject();
+        }
+
+        stream.WriteByte((byte)'\n');
+        return stream.ToArray();
+    }
+}

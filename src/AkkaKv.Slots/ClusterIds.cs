@@ -1,0 +1,26 @@
+namespace AkkaKv.Slots;
+
+/// <summary>
+/// What a process says about the cluster that it belongs to: the cluster's id (32 hexadecimal digits), <see cref="Pending"/>, or nothing. Redis, earlier versions and
+/// processes without <c>akkakv.cluster.port</c> say nothing, and are accepted everywhere.
+/// </summary>
+public static class ClusterIds
+{
+    /// <summary>The process belongs to a cluster and has not learned its id yet.</summary>
+    public const string Pending = "pending";
+
+    /// <summary>The number of hexadecimal digits of an id.</summary>
+    public const int Length = 32;
+
+    /// <summary>Whether the text is an id.</summary>
+    public static bool IsId(string text) => text.Length == Length && text.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>
+    /// Whether two processes may exchange orders and data. A pending process is not accepted by one with an id, or the other way round: if they belong together, it
+    /// learns the id within a second.
+    /// </summary>
+    public static bool Match(string own, string other) => own.Length == 0 || other.Length == 0 || own == other;
+
+    /// <summary>Whether two processes are known to belong to different clusters.</summary>
+    public static bool Conflict(string own, string other) => own != other && IsId(own) && IsId(other);
+}

@@ -1,0 +1,45 @@
+using System.Text;
+using AkkaKv.Sentinel;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>What a data node keeps of its cluster, and which maps can follow the one that it keeps.</summary>
+public sealed class ClusterRecordTests
+{
+    private static readonly SlotMap First = SlotMap.Even(["a", "b"]);
+    private static readonly SlotMap Moved = First.Begin(new SlotMove("m1", "a", "b", [new SlotRange(0, 99)]))!.Complete("m1")!;
+
+    [Fact]
+    public void A_record_is_read_as_it_was_written()
+    {
+        var record = new ClusterRecord(new string('a', ClusterIds.Length), Moved.Begin(new SlotMove("m2", "b", "c", [new SlotRange(5, 9)])));
+        Assert.Equal(record, ClusterRecord.Decode(record.Encode()));
+        Assert.Equal(ClusterRecord.Blank, ClusterRecord.Decode(ClusterRecord.Blank.Encode()));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("""{"format": 2, "cluster-id": "pending"}""")]
+    [InlineData("""{"format": 1, "cluster-id": "abc"}""")]
+    [InlineData("""{"format": 1, "cluster-id": "pending", "slots": {"version": 3}}""")]
+    public void A_damaged_record_is_an_error(string text) => Assert.Throws<FormatException>(() => ClusterRecord.Decode(Encoding.UTF8.GetBytes(text)));
+
+    [Fact]
+    public void Every_later_map_follows_an_earlier_one()
+    {
+        var back = Moved.Begin(new SlotMove("m2", "b", "a", [new SlotRange(50, 59)]))!.Complete("m2")!;
+        Assert.True(Moved.Follows(Moved) && Moved.Follows(First) && back.Follows(Moved) && back.Follows(First));
+    }
+
+    [Fact]
+    public void An_older_map_does_not_follow_and_neither_does_one_that_was_founded_again_and_has_overtaken()
+    {
+        var refounded = First;
+        for (var slot = 200; refounded.Version <= Moved.Version + 1; slot++)
+        {
+            Assert.False(refounded.Follows(Moved));
+            refounded = refounded.With([new SlotRange(slot, slot)], "b");
+        }
+    }
+}
