@@ -36,6 +36,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string LeaveAnsweredManifest = "leave-answered/1";
     private const string MapAskedManifest = "slot-map-asked/1";
     private const string MapRecalledManifest = "slot-map-recalled/1";
+    private const string SettingsManifest = "settings-told/1";
 
     /// <summary>The longest text of a view; that of a sentinel with a hundred masters is a twentieth of it.</summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
@@ -68,6 +69,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         QuorumNodesTold => QuorumNodesManifest,
         LeaveAsked => LeaveAskedManifest,
         LeaveAnswered => LeaveAnsweredManifest,
+        SettingsTold => SettingsManifest,
         SlotMapAsked => MapAskedManifest,
         SlotMapRecalled => MapRecalledManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
@@ -91,6 +93,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 if (m.Knows is { } known)
                     writer.Write(known);
                 WriteMemory(writer, m);
+                break;
+            case SettingsTold m:
+                WriteRequests(writer, m.Requests);
                 break;
             case SlotMapRecalled m:
                 SlotMapLayout.Write(writer, m.Map);
@@ -216,7 +221,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Knows = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
                 Witness = HasMore(reader) && reader.ReadBoolean() ? new DataWitness(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
+                AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
             },
+            SettingsManifest => new SettingsTold(ReadRequests(reader)),
             MapAskedManifest => new SlotMapAsked(),
             MapRecalledManifest => new SlotMapRecalled(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node has handed in no slot map.")),
             ShardsManifest => ReadShardsTold(reader),
@@ -267,6 +274,33 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(witness.ShardSize);
         writer.Write(witness.HasQuorum);
         writer.Write(witness.MapVersion);
+        writer.Write(announcement.AsksForSettings);
+    }
+
+    private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)
+    {
+        writer.Write(requests.Count);
+        foreach (var request in requests)
+        {
+            writer.Write(request.Length);
+            foreach (var word in request)
+                Write(writer, word);
+        }
+    }
+
+    /// <summary>The lists grow with what is there: no memory for what is only announced.</summary>
+    private static List<byte[][]> ReadRequests(BinaryReader reader)
+    {
+        var requests = new List<byte[][]>();
+        for (var left = reader.ReadInt32(); left > 0; left--)
+        {
+            var words = new List<byte[]>();
+            for (var count = reader.ReadInt32(); count > 0; count--)
+                words.Add(ReadBytes(reader));
+            requests.Add([.. words]);
+        }
+
+        return requests;
     }
 
     private static void WriteHostnames(BinaryWriter writer, IReadOnlyList<Shard> shards)

@@ -24,9 +24,16 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>What a data node remembers of the slot map; null from other roles and from earlier versions.</summary>
     public DataWitness? Witness { get; init; }
 
+    /// <summary>A data node that has just started asks another for <see cref="SettingsTold"/>. It asks this way because earlier versions pass over the field.</summary>
+    public bool AsksForSettings { get; init; }
+
     /// <summary><see cref="Witness"/>, where a data node of an earlier version counts as one that remembers nothing.</summary>
     internal DataWitness? Testimony => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataWitness(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
+
+/// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
+/// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER that make what was set through routers.</param>
+public sealed record SettingsTold(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
 /// <summary>A sentinel asks a data node for the slot map that it has announced. Earlier versions announce none, and are never asked.</summary>
 public sealed record SlotMapAsked : NodeMessage;

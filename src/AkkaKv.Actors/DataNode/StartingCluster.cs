@@ -22,6 +22,7 @@ internal static class StartingCluster
         {
             IsArranged = settings.FoundShards is not null || settings.AwaitedCluster is not null,
             Gathering = settings.AwaitedCluster is { } awaited ? new Gathering(self, awaited.BusPort, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) { IsAnnounced = isAnnounced } : null,
+            SettingsWait = settings.AwaitedCluster is null ? new SettingsWait() : null,
             Founded = settings.Membership?.Cluster,
         };
         if (cluster.Gathering is { } gathering)

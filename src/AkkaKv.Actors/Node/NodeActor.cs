@@ -26,7 +26,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <summary>How often a node repeats who it is, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>Only masters answer, and this node does not know which members they are.</summary>
+    private const int AskedForSettingsMax = 8;
+
     private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SettingsInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly NodeAnnouncement _self;
     private readonly ILoggingAdapter _log = Context.GetActorLog();
@@ -36,6 +40,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
     private readonly Dictionary<Address, string> _shardsOfMembers = [];
+    private readonly Dictionary<Address, PublishWindow> _published = [];
     private readonly ClusterMemory? _memory;
     private ClusterRemembered? _remembered;
     private ClusterView _shards = ClusterView.Unknown;
@@ -59,6 +64,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<ClusterMemory.Written>(OnWritten);
         Receive<SlotMapAsked>(_ => OnMapAsked());
+        Receive<SettingsExchange.Look>(look => _keyspace.Tell(look, Self));
+        Receive<SettingsExchange.Looked>(OnSettingsLooked);
+        Receive<SettingsTold>(told => _keyspace.Tell(new SettingsExchange.Take(told), Self));
+        Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
         Receive<MasterLeaves>(OnMasterLeaves);
@@ -93,6 +102,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _memory?.Attach(Self, _log);
         ShareMemory();
         AskSeeds();
+        if (_self.Knows is not null && !_keyspace.IsNobody())
+            Self.Tell(new SettingsExchange.Look(Self));
     }
 
     /// <inheritdoc/>
@@ -119,6 +130,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (e is ClusterEvent.MemberRemoved)
         {
             _shardsOfMembers.Remove(address);
+            _published.Remove(address);
             _memory?.Forget(address);
 
             // Who leaves sees all others go.
@@ -175,6 +187,20 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         ShareMemory();
     }
 
+    private void OnSettingsLooked(SettingsExchange.Looked looked)
+    {
+        if (!looked.AreWanted)
+            return;
+        Timers.StartSingleTimer(nameof(SettingsExchange), new SettingsExchange.Look(Self), SettingsInterval);
+        if (_shards.Map is null)
+            return;
+        Address[] others = [.. _members.With(RoleNames.Data)];
+        Random.Shared.Shuffle(others);
+        var question = Announcement with { AsksForSettings = true };
+        foreach (var address in others.Take(AskedForSettingsMax))
+            Tell(address, question);
+    }
+
     private void OnMapAsked()
     {
         if (_memory?.Record.Map is { } map)
@@ -195,6 +221,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
                 return;
         }
 
+        if (announcement.AsksForSettings)
+            _keyspace.Tell(new SettingsExchange.Give(Sender, Self), Self);
         if (announcement.Knows is not null)
             _shardsOfMembers[Sender.Path.Address] = announcement.MasterName;
         _sentinel.Tell(announcement, Sender);
@@ -208,8 +236,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             view = view.Only(told.Shards);
         if (view != _shards)
         {
+            var isFirstMap = _shards.Map is null && view.Map is not null;
             _shards = view;
             _keyspace.Tell(view, Self);
+            if (isFirstMap)
+                _keyspace.Tell(new SettingsExchange.Look(Self), Self);
             _router.Tell(view, Self);
         }
 
@@ -270,7 +301,40 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         foreach (var address in _members.With(RoleNames.Data))
         {
             if (message.AtReplica || _shardsOfMembers.GetValueOrDefault(address) != message.ShardName)
-                Tell(address, message);
+                Publish(address, message);
+        }
+    }
+
+    private void Publish(Address address, MessagePublished message)
+    {
+        if (!_published.TryGetValue(address, out var window))
+            _published[address] = window = new PublishWindow();
+        if (!window.TrySend(message.Channel.Length + message.Payload.Length))
+            return;
+        Tell(address, message);
+        Probe(address, window, again: false);
+    }
+
+    /// <summary>Every actor answers <see cref="Identify"/>, those of earlier versions too.</summary>
+    private void Probe(Address address, PublishWindow window, bool again)
+    {
+        if (window.TakeProbe(again) is { } position)
+            VoiceOf(address).Tell(new Identify(position), Self);
+    }
+
+    private void OnProbeAnswered(ActorIdentity answer)
+    {
+        if (answer is { MessageId: long position, Subject: { } node })
+            _published.GetValueOrDefault(node.Path.Address)?.Confirm(position);
+    }
+
+    private void WatchPublished()
+    {
+        foreach (var (address, window) in _published)
+        {
+            Probe(address, window, again: true);
+            if (window.TakeDropped() is > 0 and var dropped)
+                _log.Warning("Node {0} takes published messages more slowly than they come: {1} were dropped, and its subscribers miss them. Publish less, or use SPUBLISH", address, dropped);
         }
     }
 
@@ -319,6 +383,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <summary>The sentinels see by it that the node is there. Nobody else is told: in a large cluster that would be too much.</summary>
     private void OnRepeat()
     {
+        WatchPublished();
         if (_memory is { } memory)
         {
             memory.Hear(Announcement, _cluster.SelfAddress, Environment.TickCount64);

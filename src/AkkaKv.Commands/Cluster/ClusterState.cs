@@ -31,6 +31,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>What is known of all shards. While it is not complete, nobody is told anything of it.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
+    /// <summary>The node's wait for the cluster's users and settings; null: it has nobody to get them from.</summary>
+    public SettingsWait? SettingsWait { get; init; }
+
     /// <summary>The version of the slot map that the host has on its disk; null: it keeps none.</summary>
     public long? DurableMapVersion { get; set; }
 

@@ -73,6 +73,11 @@ internal sealed class Gates
             {
                 return closed;
             }
+
+            if (cluster.SettingsWait is { IsOn: true } wait && wait.Refuses(_engine, session, row, any))
+            {
+                return SettingsWait.Error;
+            }
         }
 
         // Any command may find memory short and evict; a transaction's queue takes memory too.

@@ -128,6 +128,11 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
+    /// <summary>Whether one of another node's <see cref="GetRequests"/> is about a parameter or a user for which nothing was set here.</summary>
+    public bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
+        ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
+        : !_users.Contains(AclText.Of(name)) && !_removedUsers.Contains(AclText.Of(name)));
+
     /// <summary>Whether the whole shard is meant: by the client of a router, or by another shard's master, which gives this one its first slots.</summary>
     private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
 

@@ -41,9 +41,12 @@ public sealed class FoundShardsTests : IDisposable
         StartData(4, 5, 6);
         await Eventually.TrueAsync("half of the slots at the new nodes", async () => await SlotsOfAsync(4, 5, 6) is > 6_000 and < 10_000, Patience);
 
-        // What was changed while the cluster ran holds there, too.
+        // What was changed while the cluster ran holds there, too. Two nodes are enough to take slots, so the third may still be starting.
         foreach (int number in (int[])[4, 5, 6])
         {
+            await Eventually.TrueAsync($"node {number} serves", async () =>
+                (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal)
+                && (await NodesAsync()).Any(node => node.Number == number), Patience);
             using RespConnection app = await RespConnection.OpenAsync(_basePort + Data + number);
             Assert.Equal("OK", (await app.CallAsync("AUTH", "app", "secret")).Text);
             Assert.Equal("77", (await app.CallAsync("CONFIG", "GET", "slowlog-max-len"))[1].Text);

@@ -56,12 +56,19 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void What_a_node_remembers_stands_behind_the_announcement_of_earlier_versions()
     {
         var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = 5 };
-        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7) };
+        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7), AsksForSettings = true };
 
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
 
         Assert.Equal(announcement with { Roles = back.Roles }, back);
         Assert.True(_serializer.ToBinary(announcement).AsSpan().StartsWith(_serializer.ToBinary(earlier)));
+    }
+
+    [Fact]
+    public void Settings_come_back_word_by_word()
+    {
+        var told = new SettingsTold([["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
+        Assert.Equal(told.Requests, Assert.IsType<SettingsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ internal static class ClusterText
         long ownEpoch = cluster.View.Find(cluster.ShardName)?.Epoch ?? 0;
         (string Name, object Value)[] fields =
         [
-            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasGap && stopsAtGap) && cluster.Gathering is null ? "ok" : "fail"),
+            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasGap && stopsAtGap) && cluster is { Gathering: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
             ("cluster_slots_assigned", map.AssignedCount),
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),

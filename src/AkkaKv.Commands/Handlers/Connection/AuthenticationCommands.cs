@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
@@ -127,7 +128,8 @@ internal static class AuthenticationCommands
             return true;
         }
 
-        context.Reply.Error(ErrorText.WrongPass);
+        // The user may be one of the cluster's that this node is about to learn.
+        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !SettingsWait.IsSource(context.Engine) ? SettingsWait.Error : ErrorText.WrongPass);
         return false;
     }
 }
