@@ -334,7 +334,9 @@ public sealed class SlotAgreement
         // What replaces a map that is replaced already comes too late.
         if (_wanted?.Version <= map.Version)
             _wanted = null;
-        if (ballot > _chosenIn && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
+
+        // Also when it is repeated: a newcomer that first heard it too soon after its start would stay one.
+        if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
             Remember(new SlotMemory(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
         if (ballot > _chosenIn)
             _chosenIn = ballot;

@@ -174,7 +174,7 @@ public sealed class SlotAgreementTests
         var world = new World(seed: 6, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
         world.Testify(null, "a", 1, 2);
         world.Testify(null, "b", 4, 5);
-        world.Run(2_000);
+        world.Run(8_000);
         first = world.Newest!;
         world.Stop(2);
         world.Propose(0, first.With([new SlotRange(100, 199)], "b"));
