@@ -67,7 +67,7 @@ public sealed class MasterMonitor
         _desk = new VoteDesk(State, _votes, Failover, _schedule, _leases);
         _reports = new InstanceReports(State, Failover);
         _correction = new RoleCorrection(State, Failover, _configuration);
-        _peers = new PeerBook(State, _votes, Failover, _schedule, _configuration);
+        _peers = new PeerBook(State, _votes, Failover, _schedule, _configuration, _leases);
         _redisSentinels = new RedisSentinels(State, _peers, Failover);
         NextDeadline = now;
     }

@@ -24,7 +24,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
         if (_futile.HaveChancesRisen())
             _notBefore = Math.Min(_notBefore, monitor.Now + monitor.Timings.ElectionTimeoutMs);
-        if (!CanWin() || LeaderAtWork() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
+        if (!CanWin() || MayOthersBeBound() || LeaderAtWork() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;
             return false;
@@ -96,6 +96,15 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
 
     /// <summary>Too few voters are alive: an election would only burn epochs.</summary>
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
+
+    /// <summary>
+    /// With a quorum, a master that refuses connections is down before its lease is over. Voters agree that it is down when their
+    /// promises have ended, so an election that starts before a majority agrees would only burn an epoch.
+    /// </summary>
+    private bool MayOthersBeBound() => monitor.MasterEpoch.Number > 0
+        && monitor.Master.Link.IsRefusedAfterLoss
+        && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs
+        && monitor.Peers.Count(peer => peer.IsVoter && peer.SeesMasterDown) + 1 < monitor.NeededVotes;
 
     private bool IsWaitingForReplica() => monitor.Now < _replicasNotBefore && !ReplicaSelection.IsAnyEligible(monitor);
 

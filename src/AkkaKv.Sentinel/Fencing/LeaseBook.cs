@@ -38,6 +38,9 @@ internal sealed class LeaseBook
     /// <summary>Whether this sentinel's promise to the present master is over, or was never given, so that it may take part in replacing it.</summary>
     public bool IsFree => _holder is null;
 
+    /// <summary>Whether the master refuses connections, and this sentinel keeps its promise to it because the shard has a quorum.</summary>
+    public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } && _monitor.Master.Link.IsRefusedAfterLoss;
+
     /// <summary>When the promise ends.</summary>
     public long NextDeadline => _holder is not null ? _until : long.MaxValue;
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// and now and then when it does not.
 /// </summary>
 internal sealed class PeerBook(
-    MonitorState monitor, VoteBook votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration)
+    MonitorState monitor, VoteBook votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseBook leases)
 {
     /// <summary>Between two hellos of an elected leader, in milliseconds: its peers hold back as long as they hear it.</summary>
     public const long LeadingHelloPeriodMs = 100;
@@ -108,8 +108,8 @@ internal sealed class PeerBook(
         monitor.CurrentEpoch,
         monitor.CurrentAddress,
         monitor.ConfigEpoch,
-        // A sentinel in TILT has no opinion.
-        monitor.Master.IsDown && !monitor.InTilt && monitor.CurrentAddress == monitor.Master.Address,
+        // A sentinel in TILT has no opinion, and one that cannot vote yet would only cause elections that fail.
+        monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingOutPromise && monitor.CurrentAddress == monitor.Master.Address,
         monitor.Leader,
         monitor.LeaderEpoch,
         failover.Phase,

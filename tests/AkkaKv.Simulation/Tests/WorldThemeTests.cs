@@ -9,6 +9,13 @@ public class WorldThemeTests
         Assert.Null(Simulator.Run(770514, theme: WorldTheme.Find("busy-machines")).Violation?.Message);
 
     [Theory]
+    [InlineData(18UL)]
+    [InlineData(150UL)]
+    [InlineData(292UL)]
+    public void No_election_starts_while_the_voters_still_keep_their_promises_to_a_dead_master(ulong seed) =>
+        Assert.Null(Simulator.Run(seed, theme: WorldTheme.Quorum).Violation?.Message);
+
+    [Theory]
     [MemberData(nameof(Themes))]
     public void Worlds_of_every_theme_keep_all_promises(string name)
     {
