@@ -28,6 +28,9 @@ internal interface IDataLoad : IDisposable
     /// <summary>The replication history that the data belong to, if the files say so.</summary>
     (ReplicationId Id, long Offset, int StreamDatabase)? History { get; }
 
+    /// <summary>After an error: whether the content of a file is wrong, as opposed to a disk or a permission that fails.</summary>
+    bool IsDamaged { get; }
+
     /// <summary>Loads everything on this thread; returns what is wrong, or null.</summary>
     /// <exception cref="OperationCanceledException">Nobody wants the data any more; the files are as they were.</exception>
     string? Load(CancellationToken cancellation = default);

@@ -59,6 +59,9 @@ internal sealed class RdbFileLoad : IDataLoad
             : null;
 
     /// <inheritdoc/>
+    public bool IsDamaged { get; private set; }
+
+    /// <inheritdoc/>
     public string? Load(CancellationToken cancellation = default)
     {
         try
@@ -76,7 +79,10 @@ internal sealed class RdbFileLoad : IDataLoad
                 at += length;
                 Interlocked.Exchange(ref _loadedBytes, at);
                 if (used < length)
+                {
+                    IsDamaged = true;
                     return $"{_path}: the file goes on behind the end of the data, at offset {at - length + used}";
+                }
             }
 
             _reader.Complete();
@@ -84,6 +90,7 @@ internal sealed class RdbFileLoad : IDataLoad
         }
         catch (RdbFormatException e)
         {
+            IsDamaged = true;
             return $"{_path}: {e.Message}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

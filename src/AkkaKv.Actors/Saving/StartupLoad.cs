@@ -16,7 +16,7 @@ namespace AkkaKv.Actors.Saving;
 
 /// <summary>
 /// What a node does with its files before it serves: loads it beside the empty keyspace, takes the data and their replication history over, and only then
-/// follows its master. A file that cannot be loaded ends the start; it is left as it is. A node that is to stop does not load to the end first. Everything runs on the
+/// follows its master. A file that cannot be loaded ends the start, unless <see cref="DamagedFiles"/> moves it aside. A node that is to stop does not load to the end first. Everything runs on the
 /// keyspace's turn, except the loading.
 /// </summary>
 internal sealed class StartupLoad(
@@ -56,7 +56,18 @@ internal sealed class StartupLoad(
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = Stopwatch.GetTimestamp();
         var load = _load;
-        DedicatedThread.Start("loader", () => keyspace.Tell(new Loaded(this, LoadUnlessAbandoned(load), Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender));
+        var damaged = new DamagedFiles(persistence.Files, replication.Quorum.Report, new MemberInfo(replication.Credentials, replication.OutgoingTls), log);
+        DedicatedThread.Start("loader", () =>
+        {
+            var error = LoadUnlessAbandoned(load);
+            var isDamaged = error is not null && load.IsDamaged;
+            if (isDamaged)
+                error = damaged.MoveAside(error!, _abandoned.Token);
+            if (isDamaged && error is null)
+                keyspace.Tell(new MovedAside(this, () => Begin(keyspace, log, dropExpired, ended)), ActorRefs.NoSender);
+            else
+                keyspace.Tell(new Loaded(this, error, Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender);
+        });
     }
 
     /// <summary>DEBUG LOADAOF: everything that is in the append-only file takes the place of the data. Returns what is wrong, or null.</summary>
@@ -176,6 +187,16 @@ internal sealed class StartupLoad(
         foreach (var asker in _awaiting)
             asker.Tell(outcome);
         _awaiting.Clear();
+    }
+
+    private sealed class MovedAside(StartupLoad startup, Action beginAgain) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn)
+        {
+            startup._load!.Dispose();
+            (startup._load, startup._rdb) = (null, null);
+            beginAgain();
+        }
     }
 
     private sealed class Loaded(StartupLoad startup, string? error, TimeSpan elapsed) : IKeyspaceWork

@@ -63,6 +63,25 @@ public sealed class DataFiles(string nodeDirectory, string rdbPath, string appen
         return kept;
     }
 
+    /// <summary>As <see cref="Keep"/>, and then the node has no data files. quorum.json stays: it is evidence that the shard has a past.</summary>
+    /// <exception cref="IOException">It could not be done.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    public string? MoveAside(string reason, DateTimeOffset now)
+    {
+        var kept = Keep(reason, now, keepsAppending: false);
+
+        // Older data go first, so that a start after an interruption does not fall back on them.
+        foreach (var path in new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single), ManifestPath }.Where(File.Exists))
+        {
+            File.Delete(path);
+            DurableFiles.ForceDirectory(Path.GetDirectoryName(path)!);
+        }
+
+        foreach (var path in AppendFiles().Where(path => Path.GetFileName(path).StartsWith(_names.Single, StringComparison.Ordinal)))
+            File.Delete(path);
+        return kept;
+    }
+
     private static string FreeName(string root, DateTimeOffset now)
     {
         var first = Path.Combine(root, now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));

@@ -226,6 +226,32 @@ public sealed class AofTests
         Assert.Equal(damaged, File.ReadAllBytes(path));
     }
 
+    [Fact]
+    public async Task A_standalone_node_refuses_a_flipped_bit_and_an_empty_base_and_starts_when_the_advice_is_followed()
+    {
+        using var node = await DataNode.StartAsync(Always);
+        await node.CallAsync("SET", "balance", "500");
+        var (increment, first) = (node.AofPath("appendonly.aof.1.incr.aof"), node.AofPath("appendonly.aof.1.base.rdb"));
+        var offset = File.ReadAllBytes(increment).Length;
+        await node.CallAsync("SET", "balance", "1000");
+        node.Process.Kill();
+        await node.Process.EndAsync();
+        File.WriteAllText(increment, File.ReadAllText(increment).Replace("\n1000", "\n9000", StringComparison.Ordinal));
+        await node.RelaunchAsync();
+        Assert.NotEqual(0, await node.Process.EndAsync());
+        Assert.Contains($"wrong checksum of the commands at offset {offset}. The files are unchanged.", node.Process.Output);
+        Assert.Contains("truncate that increment at the named offset", node.Process.Output);
+
+        File.WriteAllBytes(increment, File.ReadAllBytes(increment)[..offset]);
+        var whole = File.ReadAllBytes(first);
+        File.WriteAllBytes(first, []);
+        await node.RelaunchAsync();
+        Assert.NotEqual(0, await node.Process.EndAsync());
+        File.WriteAllBytes(first, whole);
+        await node.RestartAsync();
+        Assert.Equal("500", (await node.CallAsync("GET", "balance")).Text);
+    }
+
     [Theory]
     [InlineData("file appendonly.aof.1.base.rdb seq 1 type b\nfile nowhere seq 1 type i\n", "the manifest names nowhere, which is not there")]
     [InlineData("file appendonly.aof.1.base.rdb\n", "line 1 of the manifest")]

@@ -71,6 +71,7 @@ public sealed class FailingDiskTests
         disk.Fail("fsync", "*.base.rdb*");
         await InfoAsync(node, "aof_last_bgrewrite_status", "err");
         Assert.Equal(0, (await client.CallAsync("WAITAOF", "1", "0", "50"))[0].Integer);
+        Assert.Equal("ERR Errors trying to SHUTDOWN. Check logs.", (await node.CallAsync("SHUTDOWN")).Text);
         disk.Repair();
         Assert.Equal(1, (await client.CallAsync("WAITAOF", "1", "0", "30000"))[0].Integer);
         await node.KillAndRestartAsync();

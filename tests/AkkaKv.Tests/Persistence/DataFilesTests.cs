@@ -60,6 +60,17 @@ public sealed class DataFilesTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_directory.FullName));
     }
 
+    [Fact]
+    public void Files_that_are_moved_aside_leave_only_the_record_of_the_quorum()
+    {
+        WriteFiles();
+        var kept = _files.MoveAside("of damage", Now)!;
+        Assert.Equal(["snapshot", "commands"], Read(kept, "dump.rdb", Increment));
+        Assert.Equal(
+            [Path.Combine(_directory.FullName, "quorum.json")],
+            Directory.GetFiles(_directory.FullName, "*", SearchOption.AllDirectories).Where(path => !path.StartsWith(kept, StringComparison.Ordinal)));
+    }
+
     private static string[] Read(string directory, params string[] names) => [.. names.Select(name => File.ReadAllText(Path.Combine(directory, name)))];
 
     private void WriteFiles()

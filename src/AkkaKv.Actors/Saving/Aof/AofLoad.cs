@@ -30,6 +30,7 @@ internal sealed class AofLoad(
     private long _loadedBytes;
     private long _totalBytes;
     private long _filesLoaded;
+    private bool _isDamaged;
     private IReadOnlyList<byte[]> _functions = [];
 
     /// <inheritdoc/>
@@ -63,6 +64,9 @@ internal sealed class AofLoad(
 
     /// <inheritdoc/>
     public (ReplicationId Id, long Offset, int StreamDatabase)? History { get; private set; }
+
+    /// <inheritdoc/>
+    public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
 
     /// <summary>The node runs, and its writer has the files: they are only read.</summary>
     public bool IsLive { get; init; }
@@ -111,6 +115,7 @@ internal sealed class AofLoad(
         }
         catch (Exception e) when (e is AofFormatException or RdbFormatException or IOException or UnauthorizedAccessException)
         {
+            _isDamaged = e is AofFormatException or RdbFormatException;
             return $"{path}: {e.Message}";
         }
     }

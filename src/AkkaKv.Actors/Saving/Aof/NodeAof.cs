@@ -281,6 +281,8 @@ internal sealed class NodeAof
         // The node may be told to stay because of this: then the base must still come.
         if (_state == AofState.AwaitsBase)
             return "the append-only file is not written yet";
+        if (_stream is { IsDoubtful: true })
+            return "an fsync of the append-only file has failed, and the file is not rewritten yet";
         _rewrite.Cancel();
         if (_stream is not null)
             _log.Info("Calling fsync() on the AOF file.");

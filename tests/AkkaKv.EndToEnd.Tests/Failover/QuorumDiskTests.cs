@@ -1,0 +1,104 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Failover;
+
+/// <summary>Members of a quorum whose files are damaged, or whose disk fails.</summary>
+public sealed class QuorumDiskTests
+{
+    [Fact]
+    public async Task A_master_with_a_damaged_file_moves_it_aside_and_resynchronises_but_not_while_the_others_are_away()
+    {
+        using var cluster = await LocalCluster.StartAsync();
+        var master = await cluster.MasterPortAsync();
+        int[] replicas = [.. cluster.DataPorts.Where(port => port != master)];
+        await Task.WhenAll(cluster.DataPorts.Select(WholeAsync));
+        await RespConnection.SetOnReplicasAsync(master, "balance", "amount=1000", replicas: 2);
+        var home = await HomeAsync(master);
+        var increment = await Eventually.ResultAsync("the write in the file", () => Task.FromResult(
+            Directory.GetFiles(home, "*.incr.aof", SearchOption.AllDirectories).SingleOrDefault(path => File.ReadAllText(path).Contains("amount=1000", StringComparison.Ordinal))));
+        var others = await Task.WhenAll(replicas.Select(LocalCluster.ProcessIdAsync));
+        await KillAsync(master);
+        File.WriteAllText(increment, File.ReadAllText(increment).Replace("amount=1000", "amount=9000", StringComparison.Ordinal));
+
+        TestProcess.Signal(others[0], "STOP");
+        using (var refused = cluster.StartAgain(master))
+        {
+            Assert.Equal(1, await refused.EndAsync(TimeSpan.FromSeconds(60)));
+            Assert.Contains("Start the other data nodes", refused.Output);
+            Assert.False(Directory.Exists(Path.Combine(home, "kept")));
+        }
+
+        TestProcess.Signal(others[0], "CONT");
+        using var started = cluster.StartAgain(master);
+        await WholeAsync(master);
+        foreach (var port in cluster.DataPorts.Append(cluster.RouterPort))
+            await Eventually.TrueAsync($"the true value at {port}", async () => (await RespConnection.OnceAsync(port, "GET", "balance")).Text == "amount=1000");
+        var kept = Assert.Single(Directory.GetDirectories(Path.Combine(home, "kept")));
+        Assert.Contains("amount=9000", File.ReadAllText(Path.Combine(kept, "appendonlydir", Path.GetFileName(increment))));
+    }
+
+    [FailingDiskFact]
+    public async Task A_replica_that_cannot_write_quorum_json_or_its_increment_confirms_nothing_until_it_can()
+    {
+        using var disk = await FailingDisk.CreateAsync();
+        using var cluster = await LocalCluster.StartAsync();
+        var master = await cluster.MasterPortAsync();
+        int[] replicas = [.. cluster.DataPorts.Where(port => port != master)];
+        await Task.WhenAll(cluster.DataPorts.Select(WholeAsync));
+        var record = Path.Combine(await HomeAsync(replicas[0]), "quorum.json");
+        await KillAsync(replicas[0]);
+        using var replica = TestProcess.AkkaKv(disk.Environment, "node", cluster.ConfigurationFile(replicas[0]));
+        await WholeAsync(replicas[0]);
+
+        // From here on nothing is acknowledged without the failing replica.
+        await KillAsync(replicas[1]);
+        foreach (var operation in FailingDisk.Operations)
+        {
+            await AlwaysAsync(replicas[0], master, record);
+            disk.Fail(operation, "*/quorum.json*");
+
+            // The file promises an fsync before every confirmation, which ends here.
+            await RespConnection.OnceAsync(replicas[0], "CONFIG", "SET", "appendfsync", "everysec");
+            await disk.FailedAsync();
+            await AssertUnacknowledgedUntilRepairAsync(disk, master, () => Assert.Contains("\"kept-by\": \"Disk\"", File.ReadAllText(record)));
+        }
+
+        await AlwaysAsync(replicas[0], master, record);
+        foreach (var operation in (string[])["write", "fsync"])
+        {
+            disk.Fail(operation, "*.incr.aof");
+            await AssertUnacknowledgedUntilRepairAsync(disk, master, () => { });
+        }
+    }
+
+    private static async Task AlwaysAsync(int replica, int master, string record)
+    {
+        await RespConnection.OnceAsync(replica, "CONFIG", "SET", "appendfsync", "always");
+        await Eventually.TrueAsync("the promise in quorum.json", async () =>
+            !(await RespConnection.OnceAsync(master, "INCR", "counter")).IsError && File.ReadAllText(record).Contains("\"kept-by\": \"Disk\"", StringComparison.Ordinal));
+    }
+
+    private static async Task AssertUnacknowledgedUntilRepairAsync(FailingDisk disk, int master, Action whileFailing)
+    {
+        await RespConnection.OnceAsync(master, "CONFIG", "SET", "quorum-reply-timeout", "500");
+        Assert.True((await RespConnection.OnceAsync(master, "INCR", "counter")).IsError);
+        await disk.FailedAsync();
+        whileFailing();
+        disk.Repair();
+        await Eventually.TrueAsync("an acknowledged write", async () => !(await RespConnection.OnceAsync(master, "INCR", "counter")).IsError);
+    }
+
+    private static async Task KillAsync(int port)
+    {
+        await LocalCluster.KillAsync(port);
+        await Eventually.TrueAsync($"the end of {port}", async () => await Record.ExceptionAsync(() => RespConnection.OnceAsync(port, "PING")) is not null);
+    }
+
+    private static async Task<string> HomeAsync(int port) => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "dir"))[1].Text;
+
+    private static Task WholeAsync(int port) => Eventually.TrueAsync(
+        $"{port} to count in the quorum",
+        async () => (await RespConnection.InfoAsync(port, "replication", "quorum_standing"))?.Contains("whole=1", StringComparison.Ordinal) == true
+            && await RespConnection.InfoAsync(port, "persistence", "aof_rewrite_in_progress") == "0",
+        TimeSpan.FromSeconds(60));
+}

@@ -1,0 +1,31 @@
+using AkkaKv.Actors.Saving;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Tests.Persistence;
+
+/// <summary>When a node with damaged files knows that its shard has everything without it.</summary>
+public sealed class ShardCopyTests
+{
+    private static readonly string[] Members = ["a:1", "b:1", "c:1"];
+
+    [Fact]
+    public void A_master_that_serves_has_a_complete_copy() =>
+        Assert.True(ShardCopy.IsComplete("a:1", 3, [Answer(isWhole: true) + "quorum_serving:1\r\n", ""]));
+
+    [Fact]
+    public void A_majority_that_has_lost_nothing_has_a_complete_copy() =>
+        Assert.True(ShardCopy.IsComplete("a:1", 3, [Answer(isWhole: true), Answer(isWhole: true)]));
+
+    [Fact]
+    public void One_of_three_is_no_proof_while_the_third_is_away_or_has_lost_writes()
+    {
+        Assert.False(ShardCopy.IsComplete("a:1", 3, [Answer(isWhole: true) + "quorum_serving:0\r\n", ""]));
+        Assert.False(ShardCopy.IsComplete("a:1", 3, [Answer(isWhole: true), Answer(isWhole: false)]));
+    }
+
+    [Fact]
+    public void Servers_of_another_shard_or_without_a_quorum_are_no_proof() =>
+        Assert.False(ShardCopy.IsComplete("a:11", 3, [Answer(isWhole: true) + "quorum_serving:1\r\n", "role:master\r\n"]));
+
+    private static string Answer(bool isWhole) => $"# Replication\r\nquorum_standing:{new QuorumReport("b:1", 4, isWhole, Members)}\r\n";
+}
