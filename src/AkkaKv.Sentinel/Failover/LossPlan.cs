@@ -46,7 +46,8 @@ internal static class LossPlan
             return lines;
         }
 
-        var best = reachable.Contains(monitor.Master) && !reachable.Exists(other => Outranks(other, monitor.Master)) ? monitor.Master : QuorumChoice.WithMost(monitor, reachable);
+        var masterStays = monitor.Master.ReportedRole == InstanceRole.Master && reachable.Contains(monitor.Master) && !reachable.Exists(other => Outranks(other, monitor.Master));
+        var best = masterStays ? monitor.Master : QuorumChoice.WithMost(monitor, reachable);
         var (epoch, _, offset) = QuorumChoice.AmountOf(best);
         var majority = (members.Count / 2) + 1;
         var condition = reachable.Exists(instance => instance.Quorum!.IsLoading) ? ", unless a node that is still loading has more"
@@ -84,11 +85,14 @@ internal static class LossPlan
         ? other.Quorum!.Epoch > 0
         : QuorumChoice.AmountOf(other).CompareTo(QuorumChoice.AmountOf(master)) > 0;
 
+    /// <summary>Not the same as being up: a master that is deposed, or has restarted as a replica, counts as down and answers.</summary>
+    private static bool Answers(MonitorState monitor, WatchedInstance instance) => instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.Patience.LimitMs);
+
     private static IEnumerable<WatchedInstance> Reachable(MonitorState monitor)
     {
         var members = QuorumChoice.Newest(monitor)?.Members ?? [];
         return monitor.Instances
-            .Where(instance => instance.Link.IsUp && (!instance.IsDown || instance is WatchedMaster { IsDeposed: true }) && instance.Quorum is { } report && members.Contains(report.Name))
+            .Where(instance => Answers(monitor, instance) && instance.Quorum is { } report && members.Contains(report.Name))
             .DistinctBy(instance => instance.Quorum!.Name);
     }
 }

@@ -104,6 +104,18 @@ public class UnfitMasterTests
     }
 
     [Fact]
+    public void The_preview_tells_a_silent_node_from_a_master_that_restarted_as_a_replica()
+    {
+        LoseTwoDisks();
+        Node(7001).MasterPort = 7003;
+        Node(7003).IsFrozen = true;
+        Run(30_000, tells: node => !node.IsFrozen);
+        var lines = Ask("ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items;
+        Assert.Equal("127.0.0.1:7001: epoch 0, offset 0, has no data of this shard", lines[0].Text);
+        Assert.Equal("127.0.0.1:7003: unreachable, last seen at epoch 2, offset 100", lines[2].Text);
+    }
+
+    [Fact]
     public void After_an_accepted_loss_nobody_leads_while_a_member_is_loading_its_files()
     {
         LoseTwoDisks();
