@@ -47,8 +47,19 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>Called with the length of a frame that is too long to be sent.</summary>
+    public Action<int> Dropped { get; init; } = _ => { };
+
     /// <inheritdoc/>
-    public override bool Write(ByteString payload) => Write(payload.Span);
+    public override bool Write(ByteString payload)
+    {
+        if (payload.Length <= _frameLengthMax)
+            return Write(payload.Span);
+
+        // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link for good.
+        Dropped(payload.Length);
+        return true;
+    }
 
     /// <summary>Closes the connection when what was written has left.</summary>
     [Obsolete("As in the base class: callers give a reason.")]
@@ -85,7 +96,7 @@ internal sealed class NodeAssociation : AssociationHandle
             Abort();
         lock (_gate)
         {
-            if (_isClosing || payload.Length > _frameLengthMax || _unsentLength > UnsentMax)
+            if (_isClosing || _unsentLength > UnsentMax)
                 return false;
             var length = _unsentLength + Frames.HeaderLength + payload.Length;
             if (length > _unsent.Length)
