@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
@@ -13,17 +14,19 @@ public sealed class HyperionOnDemand : Serializer
     /// <summary>Hyperion's own number.</summary>
     private const int HyperionId = -5;
 
+    private const string SettingsPath = "akka.actor.serialization-settings.hyperion";
+
     private readonly Lazy<HyperionSerializer> _hyperion;
 
-    /// <summary>Called by the actor system, without settings: the types that it takes are not named, so it takes none but the simplest.</summary>
+    /// <summary>Called by the actor system where the serializer's name has no settings.</summary>
     public HyperionOnDemand(ExtendedActorSystem system)
         : this(system, Config.Empty)
     {
     }
 
-    /// <summary>Called by the actor system with <c>akka.actor.serialization-settings.hyperion</c>.</summary>
+    /// <summary>Called by the actor system with the settings of the serializer's name. Those of <c>json</c> list no types, so Hyperion's own stand over them.</summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
-        : base(system) => _hyperion = new(() => new HyperionSerializer(system, settings));
+        : base(system) => _hyperion = new(() => Create(system, system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings));
 
     /// <inheritdoc/>
     public override int Identifier => HyperionId;
@@ -36,4 +39,10 @@ public sealed class HyperionOnDemand : Serializer
 
     /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, Type type) => _hyperion.Value.FromBinary(bytes, type);
+
+    /// <summary>Hyperion takes an empty list to mean that every type is allowed.</summary>
+    private static HyperionSerializer Create(ExtendedActorSystem system, Config settings) =>
+        settings.GetStringList("allowed-types", []).Count > 0 && settings.GetBoolean("disallow-unsafe-type")
+            ? new HyperionSerializer(system, settings)
+            : throw new SerializationException($"{SettingsPath} must list allowed-types and have disallow-unsafe-type on; until then no message passes through Hyperion");
 }
