@@ -92,7 +92,7 @@ internal sealed class ServerControl(
         StartedAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
         OperatingSystem = $"{RuntimeInformation.OSDescription} {RuntimeInformation.OSArchitecture}",
         Executable = Environment.ProcessPath ?? "",
-        SystemMemory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+        SystemMemory = MachineMemory.TotalBytes,
         BuildId = typeof(ServerControl).Module.ModuleVersionId.ToString("n")[..16],
         MultiplexingApi = OperatingSystem.IsLinux() ? "epoll" : "socket-async-event-args",
         ProductVersion = typeof(ServerControl).Assembly.GetName().Version?.ToString(3) ?? "",

@@ -69,6 +69,18 @@ public sealed class NodeProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task The_memory_of_the_system_is_not_the_budget_of_the_garbage_collector()
+    {
+        if (!OperatingSystem.IsLinux())
+            return;
+        using DataNode node = await DataNode.StartAsync(new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x10000000" });
+
+        long bytes = long.Parse((await RespConnection.InfoAsync(node.Port, "memory", "total_system_memory"))!, System.Globalization.CultureInfo.InvariantCulture);
+
+        Assert.EndsWith($" {bytes / 1024} kB", File.ReadLines("/proc/meminfo").First());
+    }
+
+    [Fact]
     public async Task A_node_on_localhost_is_reached_by_all_its_addresses()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.gateway.host=localhost");

@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>The machine's physical memory, which Redis reports as <c>total_system_memory</c> inside a container, too.</summary>
+internal static class MachineMemory
+{
+    /// <summary>In bytes. Without <c>/proc</c> it is what the runtime may use, which is the same unless a limit is set.</summary>
+    public static long TotalBytes { get; } = ReadTotalBytes() ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    private static long? ReadTotalBytes()
+    {
+        try
+        {
+            return File.ReadLines("/proc/meminfo").FirstOrDefault()?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["MemTotal:", var text, "kB"]
+                && long.TryParse(text, CultureInfo.InvariantCulture, out var kilobytes) ? kilobytes * 1024 : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
