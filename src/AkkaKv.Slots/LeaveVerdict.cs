@@ -3,7 +3,7 @@ namespace AkkaKv.Slots;
 /// <summary>Whether a data node may stop.</summary>
 public enum LeaveVerdict
 {
-    /// <summary>Not yet: other shards take over what only its shard has.</summary>
+    /// <summary>Not yet: the sentinel has not decided, or other shards take over what only its shard has.</summary>
     Stay,
 
     /// <summary>Its shard goes on without it, or nobody could take anything over. It keeps its place.</summary>

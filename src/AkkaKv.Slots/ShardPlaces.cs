@@ -24,6 +24,9 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <summary>Nodes that are started or stopped together are to be seen together.</summary>
     private const long GatherMs = 1_000;
 
+    /// <summary>A sentinel that has just started lets no node stop: it has yet to hear of the shards and their quorums.</summary>
+    private const long WarmUpMs = 3_000;
+
     /// <summary>So much later than the sentinel before it each one acts.</summary>
     private const long TurnMs = 3_000;
 
@@ -35,7 +38,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
     private readonly long _turnMs = TurnMs * turn;
     private readonly Dictionary<ShardNode, HeardNode> _nodes = [];
-    private readonly Dictionary<ShardNode, long> _leaving = [];
+    private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
@@ -46,6 +49,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
     private long _lookAt;
     private long? _readySince;
+    private long? _startedAt;
 
     /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
     public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < SilenceMaxMs;
@@ -89,32 +93,33 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
             effects.Count(master, shard.Name, next);
     }
 
-    /// <summary>A node was told to stop, and asks whether it may; null: it is another sentinel's turn.</summary>
+    /// <summary>A node was told to stop, and asks whether it may. Before its turn a sentinel says "stay", which also tells the node that a sentinel is there.</summary>
     /// <param name="node">The node.</param>
     /// <param name="shardName">Its shard.</param>
     /// <param name="waitedMs">Since when it asks.</param>
     /// <param name="view">What is known of the cluster.</param>
     /// <param name="now">The time.</param>
-    public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
+    public LeaveVerdict MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
-        _leaving[node] = now;
+        _startedAt ??= now;
+        var since = IsLeaving(node, now) ? _leaving[node].Since : now;
+        _leaving[node] = (since, now);
         if (IsEmptied(shardName, now))
             _emptied[shardName] = now;
-        if (waitedMs < _turnMs)
-            return null;
+        if (waitedMs < _turnMs || now - _startedAt < WarmUpMs)
+            return LeaveVerdict.Stay;
         if (view.Map is null || view.Find(shardName) is not { } shard)
             return LeaveVerdict.Go;
         if (!HasSlots(shard.Name, view))
             return LeaveVerdict.GoForGood;
         if (IsSurplus(node, shard, now))
             return LeaveVerdict.GoForGood;
-        var isGathered = waitedMs >= _turnMs + GatherMs;
 
-        // A master that goes has to be replaced, which is in vain if its successor leaves as well.
-        if (GoesOn(shard, now) && (isGathered || shard.Master.Id != node.Id))
-            return LeaveVerdict.Go;
-        if (!isGathered)
+        // If the others of its shard leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard it.
+        if (waitedMs < _turnMs + GatherMs || now - since < GatherMs)
             return LeaveVerdict.Stay;
+        if (GoesOn(shard, now))
+            return LeaveVerdict.Go;
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && GoesOn(other, now)))
         {
             if (!HasRelief(shard, now))
@@ -135,6 +140,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <param name="now">The time.</param>
     public void Look(ClusterView view, bool isNew, long now)
     {
+        _startedAt ??= now;
         if (now < _lookAt)
             return;
         _lookAt = now + LookEveryMs;
@@ -313,7 +319,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         _nodes.Any(node => node.Value.ShardName.Length == 0 && !IsLeaving(node.Key, now) && (now - node.Value.HeardAt < SilenceMaxMs || now - node.Value.PlacedAt < RestartMs))
         || (_counting.TryGetValue(shard.Name, out var counting) && shard.Nodes.Any(node => !node.IsDown && !IsLeaving(node, now) && !counting.Contains(node.ToString())));
 
-    private bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var at) && now - at < SilenceMaxMs;
+    private bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < SilenceMaxMs;
 
     private bool IsWaiting(HeardNode node, long now) =>
         node.ShardName.Length == 0 && now - node.HeardAt < SilenceMaxMs && now - node.Since >= GatherMs + _turnMs && now - node.PlacedAt >= RestartMs;

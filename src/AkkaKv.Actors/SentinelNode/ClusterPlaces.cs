@@ -50,8 +50,8 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
             Places.Hear(new ShardNode(status.Host, status.Port), quorum.Members, view, now);
     }
 
-    /// <summary>A node was told to stop, and asks whether it may; null: it is another sentinel's turn.</summary>
-    public LeaveVerdict? Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
+    /// <summary>A node was told to stop, and asks whether it may.</summary>
+    public LeaveVerdict Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);

@@ -62,8 +62,10 @@ internal sealed class PlaceSentinel : IPlaceEffects
 
     public void OnLeaveAsked(PlacedNode node, long waitedMs)
     {
-        if (IsRunning && _places.MayLeave(node.Node, node.ShardName, waitedMs, View(), _world.NowMs) is { } verdict)
-            _world.Send(() => node.OnVerdict(verdict));
+        if (!IsRunning)
+            return;
+        var verdict = _places.MayLeave(node.Node, node.ShardName, waitedMs, View(), _world.NowMs);
+        _world.Send(() => node.OnVerdict(verdict));
     }
 
     void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _world.Send(() => _world.Find(node).Take(shardName, nodes));
