@@ -17,10 +17,6 @@ internal static partial class NodeLog
     [LoggerMessage(3, LogLevel.Critical, "{Name} ends because of an error")]
     public static partial void Failed(ILogger log, string name, Exception error);
 
-    /// <summary>The node was declared down, by the others or by itself; it comes back as a new incarnation.</summary>
-    [LoggerMessage(4, LogLevel.Warning, "{Name} is not in the cluster any more: it was declared down. It starts again")]
-    public static partial void StartsAgain(ILogger log, string name);
-
     /// <summary>It was asked to stop, and would lose data by that.</summary>
     [LoggerMessage(6, LogLevel.Error, "{Name} goes on serving, because {Reason}. A second signal ends it without them")]
     public static partial void GoesOn(ILogger log, string name, string reason);

@@ -88,7 +88,7 @@ internal sealed class RunningNode
             await _host.WhenStopped.ConfigureAwait(false);
             NodeLog.Stopped(_log, Settings.Name);
         }
-        catch (NodeDownedException e)
+        catch (InvalidOperationException e)
         {
             NodeLog.Failed(_log, Settings.Name, e);
         }

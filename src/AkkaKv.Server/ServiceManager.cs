@@ -11,7 +11,7 @@ internal static class ServiceManager
     /// <summary>It serves: its data are loaded.</summary>
     public const string Ready = "STATUS=Ready to accept connections\nREADY=1\n";
 
-    /// <summary>It has begun to end.</summary>
+    /// <summary>The process is about to exit; not for a node that starts anew inside of it.</summary>
     public const string Stopping = "STOPPING=1\n";
 
     /// <summary>The variable; the processes of a local topology do not get it, because they are not the service.</summary>

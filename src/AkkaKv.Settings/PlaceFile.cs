@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Persistence.Files;
 
@@ -10,7 +11,7 @@ public sealed class PlaceFile(string directory)
     /// <summary>Its name.</summary>
     public const string Name = "place.json";
 
-    /// <summary>What a node had before it lost its place, until it loses the next one.</summary>
+    /// <summary>The files that the node had when it last lost its place. Earlier sets get a number, and none is ever deleted.</summary>
     private const string FormerName = "former";
 
     private const string BeingPutAsideName = "former.new";
@@ -46,17 +47,19 @@ public sealed class PlaceFile(string directory)
     public bool IsPuttingAside => Directory.Exists(_beingPutAside);
 
     /// <summary>The node gets a place, or has none any more. Its files are out of date then, and are put aside.</summary>
+    /// <param name="place">The new place; null: none.</param>
+    /// <param name="persistence">Names the data files.</param>
     /// <exception cref="IOException">It could not be done.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public void Change(DeclaredShard? place)
+    public void Change(DeclaredShard? place, PersistenceSettings persistence)
     {
         if (File.Exists(_path) || IsPuttingAside)
-            PutAside();
+            PutAside(persistence);
         if (place is not null)
             DurableFiles.Write(_path, JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
     }
 
-    private void PutAside()
+    private void PutAside(PersistenceSettings persistence)
     {
         Directory.CreateDirectory(_beingPutAside);
 
@@ -64,16 +67,34 @@ public sealed class PlaceFile(string directory)
         if (File.Exists(_path))
             File.Move(_path, Path.Combine(_beingPutAside, Name));
         DurableFiles.ForceDirectory(directory);
-        foreach (string path in Directory.EnumerateFileSystemEntries(directory))
+
+        // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
+        List<string> names = [persistence.FileName, persistence.AppendDirectoryName, persistence.AppendFileName, "quorum.json"];
+        if (!File.Exists(Path.Combine(directory, "sentinel.json")))
+            names.Add("cluster.json");
+        foreach (string path in Directory.GetFileSystemEntries(directory))
         {
-            if (Path.GetFileName(path) is var name && name is not (FormerName or BeingPutAsideName or "lock" or "address.json" or "settings.json"))
-                Directory.Move(path, Path.Combine(_beingPutAside, name));
+            // CONFIG SET dbfilename may have renamed the snapshot since the start.
+            if (Path.GetFileName(path) is var name && (names.Contains(name) || name.EndsWith(".rdb", StringComparison.Ordinal)))
+                Directory.Move(path, FreePath(Path.Combine(_beingPutAside, name)));
         }
 
+        DurableFiles.ForceDirectory(_beingPutAside);
+
+        // Nothing proves that another node has what an earlier set holds.
         string former = Path.Combine(directory, FormerName);
         if (Directory.Exists(former))
-            Directory.Delete(former, recursive: true);
+            Directory.Move(former, FreePath(former));
         Directory.Move(_beingPutAside, former);
+        DurableFiles.ForceDirectory(directory);
+    }
+
+    private static string FreePath(string wanted)
+    {
+        string path = wanted;
+        for (int number = 1; Path.Exists(path); number++)
+            path = string.Create(CultureInfo.InvariantCulture, $"{wanted}.{number}");
+        return path;
     }
 
     private static HostPort Parse(string text) => HostPort.TryParse(text, out HostPort node) ? node : throw new JsonException($"'{text}' is not host:port");

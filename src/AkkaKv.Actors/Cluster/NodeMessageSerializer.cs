@@ -27,6 +27,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string ViewManifest = "sentinel-view/1";
     private const string MembershipAskedManifest = "membership-asked/1";
     private const string OtherClusterManifest = "other-cluster/1";
+    private const string MembersReachedManifest = "members-reached/1";
     private const string SlotChangeManifest = "slot-change-asked/1";
     private const string ShardLoadManifest = "shard-load/1";
     private const string ShareManifest = "share-asked/1";
@@ -62,6 +63,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         MasterLeaves => LeavesManifest,
         MembershipAsked => MembershipAskedManifest,
         OtherCluster => OtherClusterManifest,
+        MembersReached => MembersReachedManifest,
         SlotChangeAsked => SlotChangeManifest,
         ShardLoadTold => ShardLoadManifest,
         ShareAsked => ShareManifest,
@@ -152,8 +154,18 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case MembershipAsked m:
                 writer.Write(m.Uid);
                 break;
+            case MembersReached m:
+                writer.Write(m.Uids.Count);
+                foreach (var uid in m.Uids)
+                    writer.Write(uid);
+                break;
             case OtherCluster m:
                 writer.Write(m.MemberCount);
+                if (m.Rank is not { } rank)
+                    break;
+                writer.Write(rank.SentinelCount);
+                writer.Write(rank.FirstAddress);
+                writer.Write(m.Uid);
                 break;
             case SlotChangeAsked m:
                 SlotMapLayout.Write(writer, m.Change);
@@ -243,7 +255,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new MasterLeaves(reader.ReadString()),
             MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()),
-            OtherClusterManifest => new OtherCluster(reader.ReadInt32()),
+            OtherClusterManifest => ReadOtherCluster(reader),
+            MembersReachedManifest => ReadMembersReached(reader),
             SlotChangeManifest => new SlotChangeAsked(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),
             ShardLoadManifest => new ShardLoadTold(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64())
             {
@@ -324,6 +337,21 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
 
         return new ShardsTold(map, shards) { IsWhole = isWhole };
+    }
+
+    /// <summary>The list grows with what is read: no memory for what is only announced.</summary>
+    private static MembersReached ReadMembersReached(BinaryReader reader)
+    {
+        var uids = new List<int>();
+        for (var left = reader.ReadInt32(); left > 0; left--)
+            uids.Add(reader.ReadInt32());
+        return new MembersReached(uids);
+    }
+
+    private static OtherCluster ReadOtherCluster(BinaryReader reader)
+    {
+        var other = new OtherCluster(reader.ReadInt32());
+        return HasMore(reader) ? other with { Rank = new ClusterRank(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() } : other;
     }
 
     private static ShareAsked ReadShareAsked(BinaryReader reader)

@@ -150,4 +150,15 @@ public sealed record MembershipAsked(int Uid) : NodeMessage;
 
 /// <summary>The seed node is in a cluster that does not have the node that has asked.</summary>
 /// <param name="MemberCount">How many nodes that cluster has.</param>
-public sealed record OtherCluster(int MemberCount) : NodeMessage;
+public sealed record OtherCluster(int MemberCount) : NodeMessage
+{
+    /// <summary>What decides between the two clusters; null from a node of an earlier version.</summary>
+    public ClusterRank? Rank { get; init; }
+
+    /// <summary>The answering node's incarnation; it travels with <see cref="Rank"/>.</summary>
+    public int Uid { get; init; }
+}
+
+/// <summary>Members that gossip calls unreachable are alive: the sender exchanges gossip with them. Nodes of earlier versions drop it; see <see cref="DowningActor"/>.</summary>
+/// <param name="Uids">Their incarnations.</param>
+public sealed record MembersReached(IReadOnlyList<int> Uids) : NodeMessage;

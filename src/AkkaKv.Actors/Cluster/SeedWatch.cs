@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Event;
+using Akka.Remote;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Settings;
@@ -7,65 +9,80 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Cluster;
 
 /// <summary>
-/// <c>/user/seeds</c>: notices that there are two clusters. The first seed node founds one if it reaches nobody when it starts, and membership never brings the two together again:
-/// each knows nothing of the other. So every node asks the seed nodes that its own cluster does not have.
+/// <c>/user/seeds</c>: notices that this node was removed from its cluster, or that there are two clusters. Akka's membership mends neither. So the node asks seed nodes and sentinels whether it is a
+/// member in their view; they answer only if it is not.
 /// </summary>
-/// <remarks>
-/// A node that is alone gives its cluster up: declared down, it starts again, and joins through the seed node that has answered. Only the first seed node founds, and only when nobody
-/// answers, so nodes do not go to and fro. One with data does not do so by itself, because the only copy may be in its memory; nor do several nodes together, which may have a master
-/// and its majority of sentinels among them. Then the log says what is to be done.
-/// </remarks>
+/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and the <see cref="ClusterHost"/> joins again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
+    /// <summary>Answers before an operator is told: the other node should have come over by then.</summary>
+    private const int AnswersToTell = 20;
+
+    /// <summary>Rounds without an answer after which a node's earlier answers are forgotten.</summary>
+    private const int SilentRoundsMax = 3;
+
+    /// <summary>Rounds for which a sentinel that is no member any more is still asked. It is asked for good if it is a seed node.</summary>
+    private const int FormerSentinelRounds = 3_600;
+
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
-
-    /// <summary>Answers before a node goes over: while nodes join, the news of them may still be on its way to the others.</summary>
-    private const int AnswersToGo = 3;
-
-    /// <summary>Answers before an operator is asked: the other node may be about to come over.</summary>
-    private const int AnswersToTell = 10;
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
-    private readonly Dictionary<Address, int> _answers = [];
-    private readonly bool _hasData;
+    private readonly Dictionary<Address, (int Count, long Round)> _answers = [];
+    private readonly Dictionary<Address, long> _sentinelsSeenAt = [];
+    private readonly HashSet<Address> _strangers = [];
+    private readonly RejoinMemory _memory;
     private readonly Address[] _seeds;
     private readonly FormerMembers? _formerMembers;
     private bool _isNotingFailing;
+    private long _round;
 
     /// <summary>Creates it.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="formerMembers">Where a seed node notes who else is there.</param>
-    public SeedWatch(NodeSettings settings, FormerMembers? formerMembers)
+    /// <param name="memory">Gets the nodes through which to join again.</param>
+    public SeedWatch(NodeSettings settings, FormerMembers? formerMembers, RejoinMemory memory)
     {
-        _hasData = settings.Has(RoleSet.Data);
-        _formerMembers = formerMembers;
+        (_formerMembers, _memory) = (formerMembers, memory);
 
         // Behind them stand the members of former days.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
         Receive<Ask>(_ => OnAsk());
         Receive<MembershipAsked>(OnMembershipAsked);
         Receive<OtherCluster>(OnOtherCluster);
+        Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private bool IsJoined => _cluster.State.Members.Any(member => member.UniqueAddress.Equals(_cluster.SelfUniqueAddress) && IsStaying(member));
+
     /// <inheritdoc/>
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Ask), Ask.Instance, AskInterval);
+    protected override void PreStart()
+    {
+        Timers.StartPeriodicTimer(nameof(Ask), Ask.Instance, AskInterval);
+        Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
+    }
+
+    /// <inheritdoc/>
+    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     private void OnAsk()
     {
-        if (!IsMember(_cluster.SelfAddress))
+        if (!IsJoined)
             return;
+        _round++;
         NoteMembers();
-        foreach (var seed in _seeds)
-        {
-            if (IsMember(seed))
-                _answers.Remove(seed);
-            else
-                Context.ActorSelection(new RootActorPath(seed) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid), Self);
-        }
+        NoteSentinels();
+        foreach (var (address, _) in _answers.Where(answer => _round - answer.Value.Round > SilentRoundsMax).ToList())
+            _answers.Remove(address);
+
+        // Members are asked in turn, which keeps a cluster at rest cheap.
+        var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
+        foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_strangers))
+            Context.ActorSelection(new RootActorPath(address) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid), Self);
+        _strangers.Clear();
     }
 
     private void NoteMembers()
@@ -83,37 +100,78 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         }
     }
 
+    private void NoteSentinels()
+    {
+        foreach (var member in _cluster.State.Members.Where(member => member.HasRole(RoleNames.Sentinel)))
+            _sentinelsSeenAt[member.Address] = _round;
+        foreach (var (address, _) in _sentinelsSeenAt.Where(sentinel => _round - sentinel.Value > FormerSentinelRounds).ToList())
+            _sentinelsSeenAt.Remove(address);
+        _memory.Contacts = [.. _sentinelsSeenAt.Keys.Select(ToHostPort)];
+    }
+
     private void OnMembershipAsked(MembershipAsked asked)
     {
         var asker = Sender.Path.Address;
-        if (IsMember(_cluster.SelfAddress) && !_cluster.State.Members.Any(member => member.Address.Equals(asker) && member.UniqueAddress.Uid == asked.Uid))
-            Sender.Tell(new OtherCluster(_cluster.State.Members.Count), Self);
+        if (!IsJoined || IsMember(asker, asked.Uid))
+            return;
+        var rank = Rank();
+        Sender.Tell(new OtherCluster(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
+
+        // This node may be the one that has to give way, and may know no other node of that cluster.
+        _strangers.Add(asker);
     }
 
     private void OnOtherCluster(OtherCluster other)
     {
-        var seed = Sender.Path.Address;
-        var answers = _answers[seed] = _answers.GetValueOrDefault(seed) + 1;
-        if (answers < AnswersToGo || IsMember(seed))
+        var node = Sender.Path.Address;
+        var (answers, round) = _answers.GetValueOrDefault(node);
+        if (!IsJoined || round == _round)
             return;
-        var count = _cluster.State.Members.Count;
-        if (!_hasData && count == 1 && (other.MemberCount > 1 || IsBeforeThisNode(seed)))
+        _answers[node] = (++answers, _round);
+        var own = Rank();
+        if (other.Rank is null ? IsMember(node) : IsMember(node, other.Uid))
         {
-            _log.Warning("Node {0} is in another cluster, of {1}, and this node is alone in its own: it gives that up and joins the other", seed, other.MemberCount);
-            _cluster.Down(_cluster.SelfAddress);
-            Context.Stop(Self);
+            if (other.Rank is not null && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
+                Rejoin(node, $"The cluster of node {node} has removed this node");
+        }
+        else if (RejoinPolicy.GivesWay(answers, own, other))
+        {
+            Rejoin(node, $"Node {node} is in another cluster, of {other.MemberCount}, and this node in one of {own.MemberCount}: it gives that up and joins the other");
         }
         else if (answers == AnswersToTell)
         {
-            _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", seed, other.MemberCount, count);
+            _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node, other.MemberCount, own.MemberCount);
         }
+    }
+
+    /// <summary>A node of an earlier version refuses a removed member for days.</summary>
+    private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
+    {
+        if (IsJoined)
+            Rejoin(quarantined.RemoteAddress, $"The cluster of node {quarantined.RemoteAddress} has removed this node");
+    }
+
+    private void Rejoin(Address through, string reason)
+    {
+        _log.Warning("{0}", reason);
+        _memory.Contacts = [ToHostPort(through), .. _memory.Contacts];
+        _cluster.Down(_cluster.SelfAddress);
+        Context.Stop(Self);
+    }
+
+    private ClusterRank Rank()
+    {
+        var members = _cluster.State.Members.Where(IsStaying).ToList();
+        return new ClusterRank(members.Count(member => member.HasRole(RoleNames.Sentinel)), members.Count, $"{members.FirstOrDefault()?.Address}");
     }
 
     private bool IsMember(Address address) => _cluster.State.Members.Any(member => member.Address.Equals(address));
 
-    /// <summary>Of two nodes that are both alone, the one that stands later among the seed nodes goes to the other.</summary>
-    private bool IsBeforeThisNode(Address seed) =>
-        Array.IndexOf(_seeds, _cluster.SelfAddress) is var own && (own < 0 || Array.IndexOf(_seeds, seed) < own);
+    private bool IsMember(Address address, int uid) => _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid);
+
+    private static bool IsStaying(Member member) => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
+
+    private static HostPort ToHostPort(Address address) => new(address.Host!.Trim('[', ']'), address.Port!.Value);
 
     private sealed class Ask
     {

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>From a node's settings to the configuration of its actor system.</summary>
+/// <summary>From a node's settings to the configuration of its actor systems.</summary>
 internal static class ActorSystemConfiguration
 {
     /// <summary>The dispatcher of the keyspace actor.</summary>
@@ -18,17 +18,18 @@ internal static class ActorSystemConfiguration
     /// <summary>What every node's actor system is told.</summary>
     internal static Config Defaults => ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
 
-    /// <summary>The embedded defaults with what <paramref name="settings"/> says laid over them.</summary>
+    /// <summary>For the actor system that has no remoting.</summary>
     /// <param name="settings">The settings.</param>
-    /// <param name="formerMembers">Whom a seed node asks, too, before it founds a cluster.</param>
-    public static Config Of(NodeSettings settings, IReadOnlyList<HostPort> formerMembers)
+    /// <param name="akka">The user's own settings of Akka.</param>
+    public static Config Local(NodeSettings settings, Config akka) => ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(akka).WithFallback(DefaultsOf(settings));
+
+    /// <summary>For the actor system that is a member of the cluster.</summary>
+    /// <param name="settings">The settings.</param>
+    /// <param name="akka">The user's own settings of Akka.</param>
+    /// <param name="contacts">Nodes that are asked beside the seed nodes.</param>
+    public static Config Clustered(NodeSettings settings, Config akka, IEnumerable<HostPort> contacts)
     {
-        // Akka knows no level between the two.
-        var level = settings.Log.Level == LogThreshold.Verbose ? LogThreshold.Debug : settings.Log.Level;
-        var defaults = ConfigurationFactory.ParseString($"akka.loglevel = {level.ToString().ToUpperInvariant()}").WithFallback(Defaults);
         var cluster = settings.Cluster;
-        if (!cluster.Enabled)
-            return ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(defaults);
         var text = new StringBuilder()
             .AppendLine("akka.actor.provider = cluster")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.hostname = {Quote(cluster.Host)}")
@@ -38,14 +39,14 @@ internal static class ActorSystemConfiguration
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.enable-ssl = {(cluster.Tls ? "on" : "off")}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.secure-cookie = {Quote(cluster.Secret)}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.roles = [{string.Join(", ", Roles(settings).Select(Quote))}]")
-            .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(formerMembers).Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
+            .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct().Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
         // The first seed node founds a cluster if nobody answers so soon; the others only ask again.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
         // Of these there may be hundreds. While news spread Akka.Cluster gossips faster by itself, and the sentinels always do.
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
             text.AppendLine("akka.cluster.gossip-interval = 1s");
-        return ConfigurationFactory.ParseString(text.ToString()).WithFallback(defaults);
+        return akka.WithFallback(ConfigurationFactory.ParseString(text.ToString()).WithFallback(DefaultsOf(settings)));
     }
 
     /// <summary>The words for the node's roles.</summary>
@@ -57,6 +58,13 @@ internal static class ActorSystemConfiguration
             yield return RoleNames.Sentinel;
         if (settings.Has(RoleSet.Gateway))
             yield return RoleNames.Gateway;
+    }
+
+    private static Config DefaultsOf(NodeSettings settings)
+    {
+        // Akka knows no level between the two.
+        var level = settings.Log.Level == LogThreshold.Verbose ? LogThreshold.Debug : settings.Log.Level;
+        return ConfigurationFactory.ParseString($"akka.loglevel = {level.ToString().ToUpperInvariant()}").WithFallback(Defaults);
     }
 
     private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

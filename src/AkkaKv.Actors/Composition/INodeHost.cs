@@ -2,12 +2,11 @@ using AkkaKv.Actors.Operations;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>One running node: the actor system with the actors of the node's roles.</summary>
+/// <summary>One running node: the actors of its roles.</summary>
 public interface INodeHost
 {
     /// <summary>
     /// Completes when the node has stopped, for whatever reason: <see cref="StopAsync"/>, a client's SHUTDOWN, or an error that it cannot outlive (then it fails with it).
-    /// <see cref="NodeDownedException"/>: a new host with the same settings may take its place.
     /// </summary>
     Task WhenStopped { get; }
 

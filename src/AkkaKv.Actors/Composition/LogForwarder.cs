@@ -11,11 +11,12 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Carries the actor system's log events to the process's log.</summary>
 internal sealed class LogForwarder : HandlerActor
 {
-    /// <summary>Creates it; it is subscribed to <see cref="LogEvent"/> by whoever makes it.</summary>
+    /// <summary>Creates it; see <see cref="Start"/>.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
 
-    /// <summary>How to make one.</summary>
-    public static Props Props(ILoggerFactory loggers) => Akka.Actor.Props.Create(() => new LogForwarder(loggers));
+    /// <summary>Sends the log of an actor system to the process's log from now on.</summary>
+    public static void Start(ActorSystem system, ILoggerFactory loggers) =>
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
 
     private static void Forward(ILoggerFactory loggers, LogEvent e)
     {

@@ -536,6 +536,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             case "loglevel":
                 // What is not logged is not even made: the log itself takes everything.
                 Context.System.EventStream.SetLogLevel(value switch { "debug" or "verbose" => LogLevel.DebugLevel, "notice" => LogLevel.InfoLevel, _ => LogLevel.WarningLevel });
+                Context.ActorSelection("/user/log-level").Tell(Context.System.EventStream.LogLevel);
                 return null;
             default:
                 return _aof.TryApply(name, value, out var error) ? error : _persistence.ApplySetting(name, value) ?? _replication.ApplySetting(name, value);

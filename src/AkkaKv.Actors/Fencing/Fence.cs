@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
 
@@ -52,6 +53,9 @@ internal sealed class Fence
         get => Volatile.Read(ref _slotMapKnown);
         set => Volatile.Write(ref _slotMapKnown, value);
     }
+
+    /// <summary>The lease and its term as the last <see cref="LeaseActor"/> left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
+    public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels stand behind the master, for INFO.</summary>
     public int Grants { get; private set; }

@@ -67,11 +67,17 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _fence.Establish = () => self.Tell(Establish.Instance, ActorRefs.NoSender);
         _fence.MakeRoom = () => self.Tell(MakeRoom.Instance, ActorRefs.NoSender);
         IsOwnAddress(_settings.Gateway).PipeTo(Self, Self, isDirect => new Reachable(isDirect));
+        (_term, _lease) = _fence.KeptLease;
         OnReignChanged();
+        Ask();
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _sentinels.Unsubscribe();
+    protected override void PostStop()
+    {
+        _fence.KeptLease = (_term, _lease);
+        _sentinels.Unsubscribe();
+    }
 
     private void OnMember(ClusterEvent.IMemberEvent e)
     {

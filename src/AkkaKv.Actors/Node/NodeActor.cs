@@ -42,8 +42,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly Dictionary<Address, string> _shardsOfMembers = [];
     private readonly Dictionary<Address, PublishWindow> _published = [];
     private readonly ClusterMemory? _memory;
+    private readonly RejoinMemory _rejoin;
     private ClusterRemembered? _remembered;
-    private ClusterView _shards = ClusterView.Unknown;
+    private ClusterView _shards;
     private DataNodeStatus? _status;
     private bool _isLeaving;
 
@@ -53,9 +54,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="sentinel">Learns of nodes and their states.</param>
     /// <param name="router">Learns where to forward.</param>
     /// <param name="settings">The node's settings, which say where it remembers its cluster; null: it remembers nothing.</param>
-    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings)
+    /// <param name="rejoin">What the node knew before it rejoined.</param>
+    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinMemory rejoin)
     {
         _memory = MemoryOf(settings);
+        (_rejoin, _shards) = (rejoin, rejoin.Shards);
         _self = self;
         _keyspace = keyspace;
         _sentinel = sentinel;
@@ -87,11 +90,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>How to make one; see the constructor.</summary>
     /// <exception cref="NodeStartException">What the node remembers of its cluster cannot be read.</exception>
-    public static Props Props(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null)
+    public static Props Props(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinMemory? rejoin = null)
     {
         // Here a damaged file ends the start, and not only the actor.
         _ = MemoryOf(settings);
-        return Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings));
+        return Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
     }
 
     /// <inheritdoc/>
@@ -101,7 +104,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(Repeat), Repeat.Instance, RepeatInterval);
         _memory?.Attach(Self, _log);
         ShareMemory();
-        AskSeeds();
+        TellSeeds(Announcement);
         if (_self.Knows is not null && !_keyspace.IsNobody())
             Self.Tell(new SettingsExchange.Look(Self));
     }
@@ -237,7 +240,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (view != _shards)
         {
             var isFirstMap = _shards.Map is null && view.Map is not null;
-            _shards = view;
+            _shards = _rejoin.Shards = view;
             _keyspace.Tell(view, Self);
             if (isFirstMap)
                 _keyspace.Tell(new SettingsExchange.Look(Self), Self);
@@ -348,6 +351,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _status = status;
         _sentinel.Tell(status, Self);
         TellRole(RoleNames.Sentinel, status);
+        TellSeeds(status);
     }
 
     private void OnMasterChanged(MasterChanged change)
@@ -396,7 +400,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var announcement = Announcement;
         TellRole(RoleNames.Sentinel, announcement);
-        AskSeeds();
+        TellSeeds(announcement);
 
         // That of this process has to know where its data node belongs, too.
         if (_self.Knows is not null && !_keyspace.IsNobody())
@@ -404,16 +408,16 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     /// <summary>
-    /// A node that was killed is let in again only when all have agreed that its former process is gone. Its clients are back seconds before, and sentinels tell of the shards whoever
-    /// says who it is. A data node without a place has no clients, and is to get none before it is a member. One without the cluster's id cannot replicate, so it asks where there are no shards, too.
+    /// A node that was killed is let in again only when all have agreed that its former process is gone, which one broken link prevents. Its clients are back before, and sentinels tell of the shards whoever
+    /// says who it is. A data node without a place has no clients, and is to get none before it is a member.
     /// </summary>
-    private void AskSeeds()
+    private void TellSeeds(NodeMessage message)
     {
-        var needsAnswer = _self.Knows is null ? _memory is { IsPending: true } && _sentinel.IsNobody() : _self.MasterName.Length > 0 || !_router.IsNobody();
-        if (!needsAnswer || _isLeaving || _members.With(RoleNames.Sentinel).Any())
+        var isSpare = _self.Knows is not null && _self.MasterName.Length == 0 && _router.IsNobody() && _sentinel.IsNobody();
+        if (isSpare || _isLeaving || _members.With(RoleNames.Sentinel).Any())
             return;
         foreach (var seed in _cluster.Settings.SeedNodes.Where(seed => !seed.Equals(_cluster.SelfAddress)))
-            Tell(seed, Announcement);
+            Tell(seed, message);
     }
 
     private void OnAskSentinels()

@@ -18,38 +18,40 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <summary>Several nodes may be told to stop together; each is to know of the others soon.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Where no sentinel answers for so long, there is none that could arrange anything.</summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4);
-
     /// <summary>Whoever has sent the command gets its answer before the node starts anew.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A sentinel wants to know first who else stops, which is no news for anybody.</summary>
     private const long GatherMs = 2_000;
 
+    /// <summary>Data nodes that are asked at a time, chosen at random: when a large cluster stops, all of its nodes ask.</summary>
+    private const int AskedNodesMax = 8;
+
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly NodeSettings _settings;
     private readonly FoundShards _shards;
+    private readonly IActorRef _keyspace;
     private readonly Action<PlaceChange> _changed;
     private IActorRef? _leaving;
     private PlaceTold? _place;
-    private long _askedSince;
-    private long _heardAt;
+    private LeaveWait? _wait;
+    private bool _hasWarned;
     private bool _isSaid;
     private bool _isWanted;
 
-    public PlaceActor(NodeSettings settings, FoundShards shards, Action<PlaceChange> changed)
+    public PlaceActor(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed)
     {
-        (_settings, _shards, _changed) = (settings, shards, changed);
+        (_settings, _shards, _keyspace, _changed) = (settings, shards, keyspace, changed);
         Receive<ClusterEvent.IMemberEvent>(e => _sentinels.Observe(e));
         Receive<PlaceTold>(OnTold);
         Receive<PlaceChosen>(chosen => Timers.StartSingleTimer(nameof(PlaceChosen), new Answered(chosen.Place), AnswerTime));
         Receive<Answered>(answered => Take(answered.Place, isWanted: true));
         Receive<PlaceGivenUp>(answer => OnGivenUp(answer.IsDone));
-        Receive<AskToLeave>(_ => OnAskToLeave());
+        Receive<AskToLeave>(OnAskToLeave);
+        Receive<LeaveAsked>(OnLeaveAsked);
         Receive<LeaveAnswered>(answer => OnAnswered(answer.Verdict));
-        Receive<Due>(_ => Ask());
+        Receive<Due>(_ => Ask(_wait!));
     }
 
     /// <inheritdoc/>
@@ -60,8 +62,10 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <summary>How to make one.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="shards">How the shards are found.</param>
+    /// <param name="keyspace">The node's keyspace.</param>
     /// <param name="changed">The node has another place now, or null for none; it is to start anew with that.</param>
-    public static Props Props(NodeSettings settings, FoundShards shards, Action<PlaceChange> changed) => Akka.Actor.Props.Create(() => new PlaceActor(settings, shards, changed));
+    public static Props Props(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed) =>
+        Akka.Actor.Props.Create(() => new PlaceActor(settings, shards, keyspace, changed));
 
     /// <inheritdoc/>
     protected override void PreStart() => _sentinels.Subscribe();
@@ -90,7 +94,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         _changed(new PlaceChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => new HostPort(node.Host, node.Port))])) { IsWanted = _isWanted });
 
     /// <summary>Only the keyspace knows for certain that nothing is lost by it: slots may be on their way here at this moment.</summary>
-    private void GiveUpPlace(bool isWanted) => Context.ActorSelection("/user/keyspace").Tell(new GiveUpPlace(isWanted), Self);
+    private void GiveUpPlace(bool isWanted) => _keyspace.Tell(new GiveUpPlace(isWanted), Self);
 
     private void OnGivenUp(bool isDone)
     {
@@ -102,42 +106,69 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
             _place = null;
     }
 
-    private void OnAskToLeave()
+    private void OnAskToLeave(AskToLeave ask)
     {
+        _wait = new LeaveWait(ask.SinceMs, (long)_shards.LeaveTimeout.TotalMilliseconds, Now);
         if (_settings.IsSpare || _shards.LeaveTimeout == TimeSpan.Zero)
         {
             Sender.Tell(LeaveVerdict.Go);
             return;
         }
 
-        (_leaving, _askedSince, _heardAt) = (Sender, Now, Now);
+        _leaving = Sender;
         Timers.StartPeriodicTimer(nameof(Due), Due.Instance, TimeSpan.Zero, AskInterval);
     }
 
-    private void Ask()
+    private void Ask(LeaveWait wait)
     {
-        var waited = Now - _askedSince;
-        if (waited >= _shards.LeaveTimeout.TotalMilliseconds)
+        var step = wait.Next(Now);
+        if (step is LeaveStep.StopAfterTimeout or LeaveStep.StopAlone)
         {
-            _log.Warning("This node stops, and others do not have yet what only its shard has: akkakv.leave-timeout is over. Start it again, or another one with its files");
+            _log.Warning(step == LeaveStep.StopAlone
+                ? "This node stops and keeps its place and its files: no sentinel answers, and no other shard keeps running"
+                : "This node stops, and others do not have yet what only its shard has: akkakv.leave-timeout is over. Start it again, or another one with its files");
             End(LeaveVerdict.Go);
             return;
         }
 
-        if (Now - _heardAt >= SilenceMax.TotalMilliseconds)
+        if (step == LeaveStep.WarnAndAskAll && !_hasWarned)
         {
-            End(LeaveVerdict.Go);
-            return;
+            _log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: start the sentinels, or send a second signal to end it now");
+            _hasWarned = true;
         }
 
-        var gateway = _settings.Gateway;
+        var asked = new LeaveAsked(_settings.Gateway.ReachableHost, _settings.Gateway.ReachablePort, _settings.Replication.MasterName, wait.WaitedMs(Now));
         foreach (var sentinel in _sentinels)
-            sentinel.Tell(new LeaveAsked(gateway.ReachableHost, gateway.ReachablePort, _settings.Replication.MasterName, waited), Self);
+            sentinel.Tell(asked, Self);
+        if (step != LeaveStep.AskSentinels)
+            AskOtherDataNodes(asked);
+    }
+
+    private void AskOtherDataNodes(LeaveAsked asked)
+    {
+        var cluster = Akka.Cluster.Cluster.Get(Context.System);
+        foreach (var member in cluster.State.Members.Where(member => member.HasRole(RoleNames.Data) && !member.Address.Equals(cluster.SelfAddress)).Shuffle().Take(AskedNodesMax))
+            Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(asked, Self);
+    }
+
+    /// <summary>Another data node hears no sentinel, and asks whether anything is left that could take its slots.</summary>
+    private void OnLeaveAsked(LeaveAsked asked)
+    {
+        if (_wait is null && asked.ShardName != _settings.Replication.MasterName)
+            Sender.Tell(new LeaveAnswered(LeaveVerdict.Stay), Self);
     }
 
     private void OnAnswered(LeaveVerdict verdict)
     {
-        _heardAt = Now;
+        if (_wait is not { } wait)
+            return;
+        if (Sender.Path.Name == Self.Path.Name)
+        {
+            wait.HearOtherShard(Now);
+            return;
+        }
+
+        wait.HearSentinel(Now);
         if (verdict == LeaveVerdict.GoForGood)
         {
             GiveUpPlace(isWanted: false);
@@ -150,9 +181,9 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
             return;
         }
 
-        if (!_isSaid && Now - _askedSince > GatherMs)
+        if (!_isSaid && _leaving is not null && wait.WaitedMs(Now) > GatherMs)
         {
-            _log.Info("Other shards take over the keys of this one before the node stops");
+            _log.Info("This node waits for the sentinels before it stops: other shards may have to take over its keys first");
             _isSaid = true;
         }
     }
@@ -177,7 +208,5 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
 internal sealed record PlaceChosen(PlaceTold Place);
 
 /// <summary>The node is told to stop. Answered with a <see cref="LeaveVerdict"/> when it may; never with <see cref="LeaveVerdict.Stay"/>.</summary>
-internal sealed class AskToLeave
-{
-    public static readonly AskToLeave Instance = new();
-}
+/// <param name="SinceMs">When it was told, by <see cref="Environment.TickCount64"/>.</param>
+internal sealed record AskToLeave(long SinceMs);

@@ -74,36 +74,22 @@ internal static class NodeCommand
             if (settings.Membership is { FirstPlace: { } place } member)
             {
                 // From here on the sentinels say where it belongs.
-                new PlaceFile(settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]));
+                new PlaceFile(settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Persistence);
                 (member with { FirstPlace = null }).Write(member.Path);
                 return null;
             }
 
             StrayData.Look(settings, log);
-            NodeHost host;
-            while (!await RunOnceAsync(host = new NodeHost(settings, loggers, loaded.Akka), settings, signals, log).ConfigureAwait(false))
-                NodeLog.StartsAgain(log, settings.Name);
-            if (host.Membership is { } membership)
+            var host = new NodeHost(settings, loggers, loaded.Akka);
+            await RunUntilStoppedAsync(host, settings, signals, log).ConfigureAwait(false);
+            if (WriteNewPlace(host, settings) is { } taken && !signals.Token.IsCancellationRequested && !signals.Insisted.IsCancellationRequested)
             {
-                membership.Write(settings.AwaitedCluster!.File);
-                NodeLog.HasPlace(log, $"{membership.Self}", membership.FirstPlace!.Name);
+                NodeLog.HasPlace(log, taken.Node, taken.Shard);
                 return null;
             }
 
-            if (host.PlaceChange is { } change)
-            {
-                new PlaceFile(settings.StateDirectory).Change(change.Place);
-
-                // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has taken out. The cluster cannot do without its sentinels.
-                if (change is { Place: null, IsWanted: true } && settings.Membership is { IsVoter: false } left)
-                    File.Delete(left.Path);
-                if (!signals.Token.IsCancellationRequested && !signals.Insisted.IsCancellationRequested)
-                {
-                    NodeLog.HasPlace(log, settings.Name, change.Place?.Name ?? "no shard");
-                    return null;
-                }
-            }
-
+            // Only now is it certain that the process exits. systemd kills a service that says so and keeps running.
+            ServiceManager.Tell(ServiceManager.Stopping);
             NodeLog.Stopped(log, settings.Name);
             return host.Unsaved is null ? ExitCodes.Ok : ExitCodes.Failed;
         }
@@ -119,44 +105,47 @@ internal static class NodeCommand
         }
     }
 
-    /// <summary>
-    /// Runs the node until it stops; false if the cluster has declared it down. It then starts again by itself, as a new incarnation: a node that was cut off for a while is
-    /// back with its data, whether anybody watches over its process or not.
-    /// </summary>
-    private static async Task<bool> RunOnceAsync(NodeHost host, NodeSettings settings, StopSignals signals, ILogger log)
+    /// <summary>Records the cluster or the shard for which the node has stopped; null if it has stopped for another reason.</summary>
+    private static (string Node, string Shard)? WriteNewPlace(NodeHost host, NodeSettings settings)
+    {
+        if (host.Membership is { } membership)
+        {
+            membership.Write(settings.AwaitedCluster!.File);
+            return ($"{membership.Self}", membership.FirstPlace!.Name);
+        }
+
+        if (host.PlaceChange is not { } change)
+            return null;
+        new PlaceFile(settings.StateDirectory).Change(change.Place, settings.Persistence);
+
+        // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has taken out. The cluster cannot do without its sentinels.
+        if (change is { Place: null, IsWanted: true } && settings.Membership is { IsVoter: false } left)
+            File.Delete(left.Path);
+        return (settings.Name, change.Place?.Name ?? "no shard");
+    }
+
+    private static async Task RunUntilStoppedAsync(NodeHost host, NodeSettings settings, StopSignals signals, ILogger log)
     {
         // From the beginning on, so that a node that loads for long is seen to be alive.
         using HttpPort? http = OperationsPort.Open(settings, host);
-        try
+        Task start = host.StartAsync();
+        // Also while it starts, which takes as long as its data take to load.
+        using CancellationTokenRegistration stop = signals.Token.Register(() => _ = StopUnlessDataAreLostAsync(host, settings, signals, log));
+        using CancellationTokenRegistration end = signals.Insisted.Register(() =>
         {
-            Task start = host.StartAsync();
-            // Also while it starts, which takes as long as its data take to load.
-            using CancellationTokenRegistration stop = signals.Token.Register(() => _ = StopUnlessDataAreLostAsync(host, settings, signals, log));
-            using CancellationTokenRegistration end = signals.Insisted.Register(() =>
-            {
-                NodeLog.Stopping(log, settings.Name);
-                ServiceManager.Tell(ServiceManager.Stopping);
-                _ = host.StopAsync();
-            });
-            await start.ConfigureAwait(false);
-            GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
-            ServiceManager.Tell(ServiceManager.Ready);
-            await host.WhenStopped.ConfigureAwait(false);
-            if (!signals.Token.IsCancellationRequested)
-                ServiceManager.Tell(ServiceManager.Stopping);
-            return true;
-        }
-        catch (NodeDownedException)
-        {
-            return signals.Token.IsCancellationRequested || signals.Insisted.IsCancellationRequested;
-        }
+            NodeLog.Stopping(log, settings.Name);
+            _ = host.StopAsync();
+        });
+        await start.ConfigureAwait(false);
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        ServiceManager.Tell(ServiceManager.Ready);
+        await host.WhenStopped.ConfigureAwait(false);
     }
 
     /// <summary>As in Redis: who asks for the end of a process does not ask for the end of its data.</summary>
     private static async Task StopUnlessDataAreLostAsync(NodeHost host, NodeSettings settings, StopSignals signals, ILogger log)
     {
         NodeLog.Stopping(log, settings.Name);
-        ServiceManager.Tell(ServiceManager.Stopping);
         if (await host.StopUnlessDataAreLostAsync(signals.IsInterrupt).ConfigureAwait(false) is not { } reason)
             return;
         signals.GoOn();

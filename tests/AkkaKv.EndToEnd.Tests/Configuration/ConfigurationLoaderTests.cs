@@ -61,14 +61,14 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         Directory.CreateDirectory(spare.StateDirectory);
         var place = new PlaceFile(spare.StateDirectory);
-        place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]));
+        place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Persistence);
         NodeSettings placed = Valid(Load([file]));
         Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } }, Persistence.AppendOnly: true });
 
         // Without it the node's files are out of date, and nobody serves them again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
         File.WriteAllText(data, "data");
-        place.Change(null);
+        place.Change(null, placed.Persistence);
         Assert.False(File.Exists(data));
         Assert.True(File.Exists(Path.Combine(spare.StateDirectory, "former", "dump.rdb")));
         Assert.True(Valid(Load([file])).IsSpare);

@@ -27,10 +27,11 @@ public sealed class DownedNodeTests
             TestProcess.Signal(process, "CONT");
         }
 
-        await Eventually.TrueAsync("the node as a new incarnation", async () => await RespConnection.InfoAsync(replica, "server", "run_id") is { } now && now != before);
+        await Eventually.TrueAsync("the node as a member again", () => Task.FromResult(cluster.SentinelPorts.All(port =>
+            File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log")).Split($":{replica + 20} has left the cluster")[^1].Contains($":{replica + 20} with roles"))));
         await Eventually.TrueAsync("its link to a master", async () =>
             await RespConnection.InfoAsync(replica, "replication", "role") == "master" || await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
-        Assert.Equal(process, await LocalCluster.ProcessIdAsync(replica));
+        Assert.Equal(before, await RespConnection.InfoAsync(replica, "server", "run_id"));
         Assert.Equal("value", (await RespConnection.OnceAsync(replica, "GET", "key")).Text);
     }
 }

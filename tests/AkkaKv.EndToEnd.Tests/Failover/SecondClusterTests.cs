@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>The first seed node, started while it reaches nobody, founds a cluster of its own. When it sees the others again there must be one cluster, or somebody must hear of the two.</summary>
+/// <summary>The first seed node, started while it reaches nobody, founds a cluster of its own. When it sees the others again there must be one cluster.</summary>
 public sealed class SecondClusterTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -26,16 +26,19 @@ public sealed class SecondClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_with_data_stays_and_says_that_there_are_two_clusters()
+    public async Task A_node_with_data_goes_over_too_and_keeps_what_is_in_its_memory()
     {
         using TestProcess alone = Node("data", 0, seeds: [0, 1]);
         await FoundedAsync(alone);
+        await Eventually.TrueAsync("the node serves", async () => (await RespConnection.OnceAsync(_ports, "SET", "key", "value")).Text == "OK");
+        string? runId = await RespConnection.InfoAsync(_ports, "server", "run_id");
         using TestProcess second = Node("sentinel", 1, seeds: [1, 2]);
         using TestProcess third = Node("sentinel", 2, seeds: [1, 2]);
 
-        await alone.LineAsync($"There are two clusters: node {AddressOf(1)} is in one of 2, this node in one of 1");
+        await third.LineAsync($"Node {AddressOf(0)} with roles data is in the cluster");
 
-        Assert.Equal("PONG", (await RespConnection.OnceAsync(_ports, "PING")).Text);
+        Assert.Equal(runId, await RespConnection.InfoAsync(_ports, "server", "run_id"));
+        Assert.Equal("value", (await RespConnection.OnceAsync(_ports, "GET", "key")).Text);
     }
 
     private static Task FoundedAsync(TestProcess node) => node.LineAsync("forming a new cluster");
@@ -49,6 +52,7 @@ public sealed class SecondClusterTests : IDisposable
         "--set", $"akkakv.data-dir={_directory.FullName}",
         "--set", $"akkakv.{(role == "data" ? "gateway" : role)}.port={_ports + number}",
         "--set", "akkakv.replication.role-wait=0s",
+        "--set", "akkakv.replication.fencing=off",
         "--set", $"akkakv.cluster.port={_ports + 3 + number}",
         "--set", $"akkakv.cluster.seeds={string.Join(',', seeds.Select(seed => $"127.0.0.1:{_ports + 3 + seed}"))}",
         "--set", "akkakv.cluster.secret=known-to-all-of-them",

@@ -31,6 +31,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new SentinelView(new string(' ', 300_000)),
         new MembershipAsked(-5),
         new OtherCluster(7),
+        new OtherCluster(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
         new QuorumNodesTold("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
         new LeaveAsked("10.0.0.1", 6379, "shard1", 1_200),
         new LeaveAnswered(LeaveVerdict.GoForGood),
@@ -69,6 +70,14 @@ public sealed class NodeMessageSerializerTests : IDisposable
     {
         var told = new SettingsTold([["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
         Assert.Equal(told.Requests, Assert.IsType<SettingsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
+    }
+
+    [Fact]
+    public void The_members_that_a_node_reaches_come_back()
+    {
+        var reached = new MembersReached([7, -5]);
+
+        Assert.Equal(reached.Uids, Assert.IsType<MembersReached>(_serializer.FromBinary(_serializer.ToBinary(reached), _serializer.Manifest(reached))).Uids);
     }
 
     [Fact]

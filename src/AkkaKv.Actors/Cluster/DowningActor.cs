@@ -1,0 +1,97 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Dispatch;
+
+namespace AkkaKv.Actors.Cluster;
+
+/// <summary><c>/user/downing</c>: shows the membership to the <see cref="DowningPolicy"/>. At Akka's leader, of which each side of a partition has one, it downs the members that the policy names.</summary>
+/// <remarks>
+/// The gossip that calls a member unreachable gets to that member only if it is alive and some link to it works. Akka does not always carry that fact to a leader that has no link to the member
+/// itself, so every node that knows it tells the leaders.
+/// </remarks>
+internal sealed class DowningActor : HandlerActor, IWithTimers
+{
+    private const long LookIntervalMs = 500;
+
+    /// <summary>How long another node's report that it reaches a member counts.</summary>
+    private const long ReportValidMs = 2_000;
+
+    private readonly ILoggingAdapter _log = Context.GetActorLog();
+    private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
+    private readonly DowningPolicy _policy = new((long)Context.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after").TotalMilliseconds);
+    private readonly Dictionary<int, long> _reportedAt = [];
+    private long _lookedAt = Environment.TickCount64;
+
+    /// <summary>Creates it.</summary>
+    public DowningActor()
+    {
+        Receive<Look>(_ => OnLook());
+        Receive<MembersReached>(OnReached);
+    }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <inheritdoc/>
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Look), Look.Instance, TimeSpan.FromMilliseconds(LookIntervalMs));
+
+    private void OnLook()
+    {
+        // While this process stood still it could hear nobody, so that time does not count.
+        var now = Environment.TickCount64;
+        var elapsedMs = Math.Min(now - _lookedAt, 2 * LookIntervalMs);
+        _lookedAt = now;
+
+        foreach (var (uid, _) in _reportedAt.Where(report => now - report.Value > ReportValidMs).ToList())
+            _reportedAt.Remove(uid);
+        var state = _cluster.State;
+        ReportReached(state);
+
+        // Only leaders get the reports, so a new leader begins to count anew.
+        var decides = state.Unreachable.Count > 0 && _cluster.SelfAddress.Equals(state.Leader);
+        foreach (var address in _policy.Look(decides ? Describe(state) : [], elapsedMs))
+        {
+            _log.Info("No member reaches node {0}: it is removed from the membership, and joins again when it is back", address);
+            _cluster.Down(Address.Parse(address));
+        }
+    }
+
+    private void OnReached(MembersReached reached)
+    {
+        foreach (var uid in reached.Uids)
+            _reportedAt[uid] = Environment.TickCount64;
+    }
+
+    /// <summary>The leader is the first reachable member, and every member is reachable in its own view: all before the leader take themselves for it, too.</summary>
+    private void ReportReached(ClusterEvent.CurrentClusterState state)
+    {
+        List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];
+        if (uids.Count == 0)
+            return;
+        foreach (var member in state.Members.Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving))
+        {
+            if (!member.Address.Equals(_cluster.SelfAddress))
+                Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(new MembersReached(uids), Self);
+            if (!state.Unreachable.Contains(member))
+                return;
+        }
+    }
+
+    private bool HasSeenGossip(Member member, ClusterEvent.CurrentClusterState state) => state.SeenBy.Contains(member.Address) || member.Address.Equals(_cluster.SelfAddress);
+
+    private List<MemberView> Describe(ClusterEvent.CurrentClusterState state) =>
+    [
+        .. state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).Select(member => new MemberView(
+            member.Address.ToString(),
+            member.HasRole(RoleNames.Sentinel),
+            state.Unreachable.Contains(member),
+            HasSeenGossip(member, state) || _reportedAt.ContainsKey(member.UniqueAddress.Uid))),
+    ];
+
+    private sealed class Look
+    {
+        public static readonly Look Instance = new();
+    }
+}

@@ -1,0 +1,10 @@
+using Akka.Actor;
+using AkkaKv.Actors.Fencing;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>The parts of a node that outlive its memberships. A role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
+/// <param name="Keyspace">Owns the data.</param>
+/// <param name="Fence">The master's lease; null: the node needs none.</param>
+/// <param name="Router">Forwards clients.</param>
+internal sealed record LocalActors(IActorRef Keyspace, Fence? Fence, IActorRef Router);

@@ -1,0 +1,69 @@
+using AkkaKv.Actors.Cluster;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>Only members that nobody reaches are removed, and first by the side with most sentinels.</summary>
+public sealed class DowningPolicyTests
+{
+    private const long StableAfterMs = 5_000;
+
+    [Fact]
+    public void Neither_end_of_a_broken_link_is_removed()
+    {
+        MemberView[] members = [Here("s1"), Here("s2"), Here("s3"), Here("master") with { IsUnreachable = true }, Here("router") with { IsUnreachable = true }];
+
+        Assert.Null(FirstRemoval(members));
+    }
+
+    [Fact]
+    public void The_side_with_most_sentinels_removes_the_other_however_many_processes_that_has()
+    {
+        MemberView[] members = [Away("s1"), Here("s2"), Here("s3"), Away("d1"), Away("d2"), Away("d3")];
+
+        Assert.Equal((StableAfterMs, "d1 d2 d3 s1"), FirstRemoval(members));
+    }
+
+    [Fact]
+    public void The_side_without_most_sentinels_waits_longer_and_never_removes_itself()
+    {
+        MemberView[] members = [Here("s1"), Away("s2"), Away("s3"), Here("d1"), Here("d2"), Here("d3")];
+
+        Assert.Equal((4 * StableAfterMs, "s2 s3"), FirstRemoval(members));
+    }
+
+    [Fact]
+    public void Of_two_halves_only_one_acts_first()
+    {
+        Assert.Equal((StableAfterMs, "s2"), FirstRemoval([Here("s1"), Away("s2")]));
+        Assert.Equal((4 * StableAfterMs, "s1"), FirstRemoval([Away("s1"), Here("s2")]));
+    }
+
+    [Fact]
+    public void A_member_that_was_back_for_a_moment_gets_the_whole_time_again()
+    {
+        var policy = new DowningPolicy(StableAfterMs);
+        policy.Look([Here("s1"), Away("d1")], 0);
+        policy.Look([Here("s1"), Away("d1")], StableAfterMs - 1);
+        policy.Look([], 1);
+        policy.Look([Here("s1"), Away("d1")], 1);
+
+        Assert.Empty(policy.Look([Here("s1"), Away("d1")], StableAfterMs - 1));
+        Assert.Equal(["d1"], policy.Look([Here("s1"), Away("d1")], 1));
+    }
+
+    private static (long AfterMs, string Removed)? FirstRemoval(MemberView[] members)
+    {
+        var policy = new DowningPolicy(StableAfterMs);
+        for (long now = 0; now < 600_000; now += 500)
+        {
+            if (policy.Look(members, 500) is { Count: > 0 } removed)
+                return (now, string.Join(' ', removed.Order(StringComparer.Ordinal)));
+        }
+
+        return null;
+    }
+
+    private static MemberView Here(string name) => new(name, IsSentinel: name[0] == 's', IsUnreachable: false, IsReached: true);
+
+    private static MemberView Away(string name) => Here(name) with { IsUnreachable = true, IsReached = false };
+}

@@ -1,0 +1,39 @@
+using AkkaKv.Actors.Cluster;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>Of two clusters exactly one gives way.</summary>
+public sealed class RejoinPolicyTests
+{
+    private const int ManyAnswers = 100;
+
+    [Theory]
+    [InlineData(1, 50, "a", 2, 2, "b")]
+    [InlineData(1, 2, "a", 1, 3, "b")]
+    [InlineData(1, 2, "b", 1, 2, "a")]
+    public void Sentinels_decide_then_members_then_the_first_address(int sentinels, int members, string first, int otherSentinels, int otherMembers, string otherFirst)
+    {
+        var (lower, higher) = (new ClusterRank(sentinels, members, first), new ClusterRank(otherSentinels, otherMembers, otherFirst));
+
+        Assert.True(RejoinPolicy.GivesWay(ManyAnswers, lower, Answer(higher)));
+        Assert.False(RejoinPolicy.GivesWay(ManyAnswers, higher, Answer(lower)));
+        Assert.False(RejoinPolicy.GivesWay(answers: 1, lower, Answer(higher)));
+    }
+
+    [Fact]
+    public void Only_a_lone_node_gives_way_to_a_node_of_an_earlier_version()
+    {
+        Assert.True(RejoinPolicy.GivesWay(ManyAnswers, new ClusterRank(1, 1, "a"), new OtherCluster(5)));
+        Assert.False(RejoinPolicy.GivesWay(ManyAnswers, new ClusterRank(2, 2, "a"), new OtherCluster(5)));
+    }
+
+    [Fact]
+    public void A_joining_node_gives_the_news_of_its_join_time_to_spread()
+    {
+        Assert.True(RejoinPolicy.WasRemoved(answers: 3, isUp: true));
+        Assert.False(RejoinPolicy.WasRemoved(answers: 10, isUp: false));
+        Assert.True(RejoinPolicy.WasRemoved(ManyAnswers, isUp: false));
+    }
+
+    private static OtherCluster Answer(ClusterRank rank) => new(rank.MemberCount) { Rank = rank };
+}

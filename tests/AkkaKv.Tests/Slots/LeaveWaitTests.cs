@@ -1,0 +1,33 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+/// <summary>A node that was told to stop, and hears no sentinel.</summary>
+public sealed class LeaveWaitTests
+{
+    private const long TimeoutMs = 300_000;
+
+    private readonly LeaveWait _wait = new(askedAt: 0, TimeoutMs, now: 0);
+
+    [Fact]
+    public void It_warns_and_waits_for_the_whole_timeout_while_another_shard_keeps_running()
+    {
+        Assert.Equal(LeaveStep.AskAll, _wait.Next(1_000));
+        for (long now = 4_000; now < TimeoutMs; now += 1_000)
+        {
+            _wait.HearOtherShard(now - 1_000);
+            Assert.Equal(LeaveStep.WarnAndAskAll, _wait.Next(now));
+        }
+
+        Assert.Equal(LeaveStep.StopAfterTimeout, _wait.Next(TimeoutMs));
+    }
+
+    [Fact]
+    public void It_stops_within_seconds_when_the_whole_cluster_stops()
+    {
+        _wait.HearSentinel(500);
+
+        Assert.Equal(LeaveStep.AskSentinels, _wait.Next(600));
+        Assert.Equal(LeaveStep.StopAlone, _wait.Next(4_500));
+    }
+}
