@@ -153,6 +153,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 break;
             case MembershipAsked m:
                 writer.Write(m.Uid);
+                writer.Write(m.IsStranger);
                 break;
             case MembersReached m:
                 writer.Write(m.Uids.Count);
@@ -254,7 +255,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             ViewAskedManifest => new SentinelViewAsked(),
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new MasterLeaves(reader.ReadString()),
-            MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()),
+            MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
             OtherClusterManifest => ReadOtherCluster(reader),
             MembersReachedManifest => ReadMembersReached(reader),
             SlotChangeManifest => new SlotChangeAsked(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),

@@ -146,7 +146,11 @@ public sealed record SentinelView(string Json) : NodeMessage;
 
 /// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
 /// <param name="Uid">The asking node's incarnation.</param>
-public sealed record MembershipAsked(int Uid) : NodeMessage;
+public sealed record MembershipAsked(int Uid) : NodeMessage
+{
+    /// <summary>The asked node is no member in the asking node's view.</summary>
+    public bool IsStranger { get; init; }
+}
 
 /// <summary>The seed node is in a cluster that does not have the node that has asked.</summary>
 /// <param name="MemberCount">How many nodes that cluster has.</param>

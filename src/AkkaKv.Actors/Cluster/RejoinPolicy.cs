@@ -17,6 +17,11 @@ internal static class RejoinPolicy
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
+    /// <summary>Whether a removed node rejoins. If not, it removes the other node in turn: a side with few sentinels must not make the others restart.</summary>
+    /// <param name="own">The cluster as this node still sees it.</param>
+    /// <param name="other">The cluster that has removed it.</param>
+    public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
+
     /// <summary>Neither node is a member in the other's view: there are two clusters.</summary>
     /// <param name="answers">How often it has answered in a row.</param>
     /// <param name="own">This node's cluster.</param>

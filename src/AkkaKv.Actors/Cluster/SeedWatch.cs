@@ -81,7 +81,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         // Members are asked in turn, which keeps a cluster at rest cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_strangers))
-            Context.ActorSelection(new RootActorPath(address) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid), Self);
+            Context.ActorSelection(new RootActorPath(address) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         _strangers.Clear();
     }
 
@@ -112,13 +112,17 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private void OnMembershipAsked(MembershipAsked asked)
     {
         var asker = Sender.Path.Address;
-        if (!IsJoined || IsMember(asker, asked.Uid))
+        if (!IsJoined)
+            return;
+
+        // This node may be the one that has to act, and may know no other node of that cluster.
+        var isMember = IsMember(asker, asked.Uid);
+        if (!isMember || asked.IsStranger)
+            _strangers.Add(asker);
+        if (isMember)
             return;
         var rank = Rank();
         Sender.Tell(new OtherCluster(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
-
-        // This node may be the one that has to give way, and may know no other node of that cluster.
-        _strangers.Add(asker);
     }
 
     private void OnOtherCluster(OtherCluster other)
@@ -131,8 +135,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         var own = Rank();
         if (other.Rank is null ? IsMember(node) : IsMember(node, other.Uid))
         {
-            if (other.Rank is not null && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
-                Rejoin(node, $"The cluster of node {node} has removed this node");
+            if (other.Rank is { } rank && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
+                OnRemoved(node, own, rank);
         }
         else if (RejoinPolicy.GivesWay(answers, own, other))
         {
@@ -142,6 +146,19 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         {
             _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node, other.MemberCount, own.MemberCount);
         }
+    }
+
+    private void OnRemoved(Address node, ClusterRank own, ClusterRank other)
+    {
+        if (RejoinPolicy.AcceptsRemoval(own, other))
+        {
+            Rejoin(node, $"The cluster of node {node} has removed this node");
+            return;
+        }
+
+        _log.Info("Node {0} went on without most of the sentinels: it is removed from the membership, and joins again", node);
+        _answers.Remove(node);
+        _cluster.Down(node);
     }
 
     /// <summary>A node of an earlier version refuses a removed member for days.</summary>
@@ -165,9 +182,12 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         return new ClusterRank(members.Count(member => member.HasRole(RoleNames.Sentinel)), members.Count, $"{members.FirstOrDefault()?.Address}");
     }
 
-    private bool IsMember(Address address) => _cluster.State.Members.Any(member => member.Address.Equals(address));
+    private bool IsMember(Address address) => _cluster.State.Members.Any(member => member.Address.Equals(address) && !IsDown(member));
 
-    private bool IsMember(Address address, int uid) => _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid);
+    private bool IsMember(Address address, int uid) => _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
+
+    /// <summary>Akka removes a downed member only while it is unreachable, so one that went on elsewhere can stay in the list.</summary>
+    private static bool IsDown(Member member) => member.Status == MemberStatus.Down;
 
     private static bool IsStaying(Member member) => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
 

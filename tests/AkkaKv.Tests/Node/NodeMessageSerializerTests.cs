@@ -29,7 +29,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new SentinelViewAsked(),
         new SentinelView("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelView(new string(' ', 300_000)),
-        new MembershipAsked(-5),
+        new MembershipAsked(-5) { IsStranger = true },
         new OtherCluster(7),
         new OtherCluster(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
         new QuorumNodesTold("shard1", "10.0.0.1:6379 10.0.0.2:6379"),

@@ -35,5 +35,14 @@ public sealed class RejoinPolicyTests
         Assert.True(RejoinPolicy.WasRemoved(ManyAnswers, isUp: false));
     }
 
+    [Fact]
+    public void A_removal_by_a_side_without_most_sentinels_does_not_count()
+    {
+        var whole = new ClusterRank(3, 7, "a");
+
+        Assert.True(RejoinPolicy.AcceptsRemoval(whole, new ClusterRank(2, 2, "b")));
+        Assert.False(RejoinPolicy.AcceptsRemoval(whole, new ClusterRank(1, 5, "b")));
+    }
+
     private static OtherCluster Answer(ClusterRank rank) => new(rank.MemberCount) { Rank = rank };
 }
