@@ -24,12 +24,16 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     /// <summary>Rounds for which a sentinel that is no member any more is still asked. It is asked for good if it is a seed node.</summary>
     private const int FormerSentinelRounds = 3_600;
 
+    /// <summary>Rounds for which another node must keep refusing this one before it rejoins.</summary>
+    private const int RefusedRoundsMin = 5;
+
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly Dictionary<Address, (int Count, long Round)> _answers = [];
     private readonly Dictionary<Address, long> _sentinelsSeenAt = [];
+    private readonly Dictionary<Address, (long Since, long Round)> _refusals = [];
     private readonly HashSet<Address> _strangers = [];
     private readonly RejoinMemory _memory;
     private readonly Address[] _seeds;
@@ -77,10 +81,12 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         NoteSentinels();
         foreach (var (address, _) in _answers.Where(answer => _round - answer.Value.Round > SilentRoundsMax).ToList())
             _answers.Remove(address);
+        foreach (var (address, _) in _refusals.Where(refusal => _round - refusal.Value.Round > RefusedRoundsMin).ToList())
+            _refusals.Remove(address);
 
         // Members are asked in turn, which keeps a cluster at rest cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
-        foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_strangers))
+        foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
             Context.ActorSelection(new RootActorPath(address) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         _strangers.Clear();
     }
@@ -161,11 +167,14 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _cluster.Down(node);
     }
 
-    /// <summary>A node of an earlier version refuses a removed member for days.</summary>
+    /// <summary>A node of an earlier version refuses a removed member for days, and so never answers it. Later versions refuse it only until Akka next prunes its list, within a second or two.</summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {
-        if (IsJoined)
-            Rejoin(quarantined.RemoteAddress, $"The cluster of node {quarantined.RemoteAddress} has removed this node");
+        var node = quarantined.RemoteAddress;
+        var since = _refusals.TryGetValue(node, out var known) ? known.Since : _round;
+        _refusals[node] = (since, _round);
+        if (IsJoined && _round - since >= RefusedRoundsMin)
+            Rejoin(node, $"The cluster of node {node} has removed this node");
     }
 
     private void Rejoin(Address through, string reason)
