@@ -38,9 +38,8 @@ public sealed class FailingDisk : IDisposable
     /// <param name="pattern">A shell pattern for the whole path, in which * also matches /. For rename it is the new path.</param>
     public void Fail(string operation, string pattern)
     {
-        Repair();
+        File.Move(_directory.Write("next", $"{operation} {pattern}"), Control, overwrite: true);
         File.Delete(Control + ".hits");
-        File.Move(_directory.Write("next", $"{operation} {pattern}"), Control);
     }
 
     /// <summary>Waits until an operation has failed since <see cref="Fail"/>.</summary>
