@@ -43,6 +43,6 @@ internal sealed class StandingText(string shardName, string path)
         + $"It catches up now, but with this master down acknowledged writes could have been lost. Always delete quorum.json after restoring a snapshot.");
 
     private string Doubt(string reason) =>
-        $"This node may have lost writes that it confirmed: {reason}. It counts in the quorum again once it has caught up with a master. "
+        $"This node may not have every write that it ever confirmed: {reason}. It counts in the quorum again once it has caught up with a master. "
         + $"If a majority of the shard's data nodes is in this state, nothing is served until a sentinel is sent {AcceptLoss}.";
 }
