@@ -83,7 +83,8 @@ public sealed class SettingsWait : ISessionHost
     /// <summary>Whether a command has to be refused. What nodes, sentinels and redis-cli need to set a cluster up is served.</summary>
     internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
     {
-        if (IsSource(engine))
+        // A replica refuses a router with READONLY, by which the router knows to ask the master instead.
+        if (IsSource(engine) || (session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext)))
         {
             return false;
         }

@@ -76,6 +76,17 @@ public sealed class SettingsWaitTests : IDisposable
         Assert.Equal("(integer) 0", _old.Line("DBSIZE"));
     }
 
+    [Theory]
+    [InlineData("SET key 1")]
+    [InlineData("GET key")]
+    [InlineData("ACL SETUSER app")]
+    public void A_replica_that_waits_still_sends_a_router_to_the_master(string request)
+    {
+        _old.Replication.IsReplica = true;
+        _old.Line("CLIENT ROUTED 1000000");
+        Assert.StartsWith("(error) READONLY", _old.Line(request));
+    }
+
     private static TestNode Create(string shard)
     {
         var node = new TestNode();
