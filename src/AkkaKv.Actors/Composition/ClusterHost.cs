@@ -142,7 +142,7 @@ internal sealed class ClusterHost(NodeSettings settings, Config akka, ILoggerFac
                 ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls)))
                 : ActorSystem.Create(cluster.Name, config));
             system.EventStream.SetLogLevel(local.EventStream.LogLevel);
-            LogForwarder.Start(system, loggers);
+            LogForwarding.Start(system, loggers);
             return _system = system;
         }
     }

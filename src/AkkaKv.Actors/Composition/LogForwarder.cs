@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using AkkaKv.Actors.Cluster;
@@ -11,12 +10,8 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Carries the actor system's log events to the process's log.</summary>
 internal sealed class LogForwarder : HandlerActor
 {
-    /// <summary>Creates it; see <see cref="Start"/>.</summary>
+    /// <summary>Creates it; see <see cref="LogForwarding.Start"/>.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
-
-    /// <summary>Sends the log of an actor system to the process's log from now on.</summary>
-    public static void Start(ActorSystem system, ILoggerFactory loggers) =>
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
 
     private static void Forward(ILoggerFactory loggers, LogEvent e)
     {

@@ -48,7 +48,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
     {
         var tls = LoadTls();
         var system = ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka ?? Config.Empty));
-        LogForwarder.Start(system, loggers);
+        LogForwarding.Start(system, loggers);
         tls.Failed = reason => LogOf(system).Debug("A TLS handshake failed: {0}", reason);
         _system = system;
         _ = WatchSystem(system);
