@@ -18,11 +18,7 @@ public sealed class QuorumStandingTests
         File.Copy(Path.Combine(Folder(cluster, master), "dump.rdb"), backup);
         Assert.Equal("OK", (await RespConnection.OnceAsync(master, "SET", "key", "accident")).Text);
         foreach (int port in cluster.DataPorts.OrderBy(port => port == master))
-        {
-            int process = await LocalCluster.ProcessIdAsync(port);
-            TestProcess.Signal(process, "TERM");
-            await Eventually.TrueAsync("the end of a node", () => Task.FromResult(HasEnded(process)));
-        }
+            await StopAsync(port);
 
         PutBackup(Folder(cluster, master), backup);
         using (TestProcess refusing = cluster.StartAgain(master))
@@ -86,6 +82,25 @@ public sealed class QuorumStandingTests
         await Eventually.TrueAsync("the next master", async () => (await RespConnection.OnceAsync(cluster.RouterPort, "GET", "key")).Text == "value");
     }
 
+    [FailingDiskFact]
+    public async Task After_a_failed_fsync_a_node_does_not_vouch_for_its_file_until_it_is_rewritten()
+    {
+        using FailingDisk disk = await FailingDisk.CreateAsync();
+        using LocalCluster cluster = await LocalCluster.StartAsync();
+        int master = await cluster.MasterPortAsync();
+        int replica = cluster.DataPorts.First(port => port != master);
+        await StopAsync(replica);
+        using TestProcess started = TestProcess.AkkaKv(disk.Environment, "node", cluster.ConfigurationFile(replica));
+        await Eventually.TrueAsync("the link", async () => await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
+        await ClaimAsync(cluster, replica, "System");
+
+        disk.Fail("fsync", "*.incr.aof");
+        await RespConnection.OnceAsync(cluster.RouterPort, "SET", "key", "value");
+        await ClaimAsync(cluster, replica, "Memory");
+        disk.Repair();
+        await ClaimAsync(cluster, replica, "System");
+    }
+
     private static string Folder(LocalCluster cluster, int port) => Path.Combine(cluster.Directory, $"data-{port}");
 
     /// <summary>A directory in the place of the temporary file makes every write of quorum.json fail, also for root.</summary>
@@ -94,10 +109,19 @@ public sealed class QuorumStandingTests
     private static Task WaitForAllAsync(int master) =>
         Eventually.TrueAsync("three members", async () => await RespConnection.InfoAsync(master, "replication", "quorum_nodes_present") == "3/3");
 
+    private static Task ClaimAsync(LocalCluster cluster, int port, string keptBy) => Eventually.TrueAsync($"the claim {keptBy}", async () =>
+        (await File.ReadAllTextAsync(Path.Combine(Folder(cluster, port), "quorum.json"))).Contains($"\"kept-by\": \"{keptBy}\"", StringComparison.Ordinal));
+
+    private static async Task StopAsync(int port)
+    {
+        int process = await LocalCluster.ProcessIdAsync(port);
+        TestProcess.Signal(process, "TERM");
+        await Eventually.TrueAsync("the end of a node", () => Task.FromResult(HasEnded(process)));
+    }
+
     private static async Task WeakenUnrecordedAsync(LocalCluster cluster, int port)
     {
-        await Eventually.TrueAsync("the strong claim", async () =>
-            (await File.ReadAllTextAsync(Path.Combine(Folder(cluster, port), "quorum.json"))).Contains("\"Disk\"", StringComparison.Ordinal));
+        await ClaimAsync(cluster, port, "Disk");
         await Eventually.TrueAsync("the obstacle", () => Task.FromResult(Directory.CreateDirectory(Obstacle(cluster, port)).Exists));
         Assert.Equal("OK", (await RespConnection.OnceAsync(port, "CONFIG", "SET", "appendfsync", "everysec")).Text);
         await Eventually.TrueAsync("the reason", async () =>
