@@ -19,7 +19,8 @@ internal sealed class StandingText(string shardName, string path)
     {
         StartKind.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",
         StartKind.Whole => string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
-        StartKind.NoRecord => "This node has data but no usable quorum.json, so its data begin a new replication history. It counts in the quorum once a master has admitted it. "
+        StartKind.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
+            + "Its data begin a new replication history, and it counts in the quorum once a master has admitted it. "
             + $"If the other data nodes have the shard's data, those replace these. If a backup was restored on all of them, send a sentinel {AcceptLoss}.",
         StartKind.NoData => Doubt("it starts without its data"),
         StartKind.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
