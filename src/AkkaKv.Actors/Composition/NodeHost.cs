@@ -26,6 +26,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
 {
     private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
 
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -184,8 +185,12 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
             return;
         try
         {
-            if (await _keyspace.Ask<bool>(HasSuccessor.Instance, HandoverTimeout).ConfigureAwait(false))
-                await lease.Ask<Done>(Fencing.HandOver.Instance, HandoverTimeout).ConfigureAwait(false);
+            if (!await _keyspace.Ask<bool>(HasSuccessor.Instance, HandoverTimeout).ConfigureAwait(false))
+                return;
+            await lease.Ask<Done>(Fencing.HandOver.Instance, HandoverTimeout).ConfigureAwait(false);
+
+            // Routers hear of the successor a moment later. A stopped node would leave what they still send unanswered, with an unknown outcome.
+            await Task.Delay(HandoverGrace).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {

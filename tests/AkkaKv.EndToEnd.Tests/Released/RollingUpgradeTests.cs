@@ -63,11 +63,26 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         int[] replicas = [.. PortsOf(shard).Where(port => port != master)];
         foreach (var port in (int[])[replicas[0], master, replicas[1]])
         {
+            // A master of the last release may stop before the router has heard of its successor, so it hands over first.
+            await HandOverAsync(shard, port);
             await UpgradeAsync(port);
-            await Eventually.TrueAsync($"three nodes in the quorum with {port}", async () =>
-                await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3/3");
+            await WaitForWholeQuorumAsync(shard);
         }
     }
+
+    private async Task HandOverAsync(int shard, int port)
+    {
+        if (await MasterOfAsync(shard) != port)
+            return;
+        await Eventually.TrueAsync("the order to hand over", async () =>
+            (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "FAILOVER", $"shard{shard + 1}", "COORDINATED")).Text == "OK");
+        await Eventually.TrueAsync($"a successor of {port}", async () => await MasterOfAsync(shard) != port);
+        await WaitForWholeQuorumAsync(shard);
+        await _clients.AssertProgressAsync($"the handover of {port}");
+    }
+
+    private Task WaitForWholeQuorumAsync(int shard) => Eventually.TrueAsync($"three nodes in the quorum of shard {shard + 1}", async () =>
+        await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3/3");
 
     /// <summary>A router's clients lose their connections with it, so the new one starts beside the old one.</summary>
     private async Task UpgradeRouterAsync()
