@@ -193,6 +193,9 @@ public sealed class MasterMonitor
             case NodeStatusArrived arrived:
                 _reports.OnStatus(arrived.Status);
                 break;
+            case ConfigurationRecalled recalled:
+                _peers.OnRecalled(recalled);
+                break;
             case NodeAtWork atWork:
                 _reports.OnAtWork(atWork);
                 break;

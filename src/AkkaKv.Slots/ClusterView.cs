@@ -44,6 +44,9 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
         return news.Count == 0 ? this : new ClusterView(map, [.. news.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
     }
 
+    /// <summary>The shards of which this view knows a later failover than <paramref name="told"/> does.</summary>
+    public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) => [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
+
     /// <summary>The same with these shards alone, and others that have slots: who has none and is not named any more is gone.</summary>
     public ClusterView Only(IReadOnlyList<Shard> named)
     {

@@ -247,6 +247,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _router.Tell(view, Self);
         }
 
+        // A sentinel that lost its state counts failovers from 0 again, and none of its news would be believed here.
+        if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
+            Sender.Tell(new ShardsTold(null, newer), Self);
         if (!IsLocal(Sender))
             return;
         TellRole(RoleNames.Gateway, told);

@@ -156,6 +156,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         Receive<ClusterRemembered>(OnCluster);
         Receive<SlotMapRecalled>(OnMapRecalled);
+        Receive<ShardsTold>(OnShardsRecalled);
         Receive<Listen>(_ => OnListen());
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<DataNodeStatus>(OnStatus);
@@ -295,6 +296,13 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
         var news = ToCore(status);
         _masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
+    }
+
+    /// <summary>A data node or router knows later failovers than this sentinel has told it of.</summary>
+    private void OnShardsRecalled(ShardsTold told)
+    {
+        foreach (var shard in told.Shards)
+            _masters.Find(shard.Name)?.Tell(new ConfigurationRecalled(new InstanceAddress(shard.Master.Host, shard.Master.Port), shard.Epoch));
     }
 
     private void OnAtWork(KeyspaceAtWork node)

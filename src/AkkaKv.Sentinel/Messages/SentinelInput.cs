@@ -96,6 +96,11 @@ public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 /// <param name="ForMs">How long it has been at that.</param>
 public sealed record NodeAtWork(InstanceAddress Address, string RunId, long ForMs) : SentinelInput;
 
+/// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
+/// <param name="Master">The master that it chose.</param>
+/// <param name="ConfigEpoch">The epoch in which that was decided.</param>
+public sealed record ConfigurationRecalled(InstanceAddress Master, long ConfigEpoch) : SentinelInput;
+
 /// <summary>A master asks for a lease, or gives it back.</summary>
 public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 

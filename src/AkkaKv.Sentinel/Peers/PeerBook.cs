@@ -80,6 +80,26 @@ internal sealed class PeerBook(
         YieldTo(hello);
     }
 
+    /// <summary>
+    /// A node repeats what a sentinel once told it, which counts like that sentinel's hello: the sentinels may all have lost their state since.
+    /// A master that is not watched here is not adopted, because the shard may have begun anew on other nodes.
+    /// </summary>
+    public void OnRecalled(ConfigurationRecalled recalled)
+    {
+        if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.LeaderAtWork() is not null)
+            return;
+        votes.AdoptEpoch(recalled.ConfigEpoch);
+        if (!monitor.Instances.Any(instance => instance.Address == recalled.Master))
+            return;
+        monitor.ConfigEpoch = recalled.ConfigEpoch;
+        monitor.Persist();
+        if (recalled.Master == monitor.Master.Address)
+            return;
+        schedule.Reset();
+        monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, recalled.Master);
+        configuration.SwitchTo(recalled.Master);
+    }
+
     /// <summary>A peer is about to become a candidate.</summary>
     public void OnNotice(CandidacyNotice notice)
     {

@@ -51,6 +51,34 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failover_after_the_sentinel_lost_its_disk_reaches_nodes_that_remember_earlier_ones()
+    {
+        string[] cluster = [$"shards={Address(1)} {Address(2)},{Address(3)}"];
+        StartSentinel(Sentinel, cluster);
+        foreach (int node in (int[])[1, 2, 3])
+            StartData(node, Sentinel, cluster);
+        await AnswersAsync("OK", 1, "SET", "hello", "kept");
+        foreach (int next in (int[])[2, 1, 2])
+            await HandOverToAsync(next);
+
+        await StopAsync(Sentinel);
+        Directory.Delete(Path.Combine(_directory.FullName, $"n{Sentinel}"), recursive: true);
+        StartSentinel(Sentinel, cluster);
+        await AnswersAsync("OK", 2, "SET", "hello", "kept");
+        await Eventually.TrueAsync("the sentinel names the master", async () =>
+            (await CallAsync(Sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shard1"))[1].Text == $"{_basePort + 2}", Patience);
+
+        await HandOverToAsync(1);
+        await AnswersAsync("kept", 1, "GET", "hello");
+
+        async Task HandOverToAsync(int next)
+        {
+            await AnswersAsync("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+            await AnswersAsync($"MOVED 866 {Address(next)}", 3, "GET", "hello");
+        }
+    }
+
+    [Fact]
     public async Task Nodes_take_no_orders_and_no_data_from_another_cluster_unless_an_operator_says_so()
     {
         string[] other = ["cluster.secret=the other cluster's secret"];
