@@ -209,7 +209,7 @@ public sealed class MasterMonitor
                 if (!Failover.IsRunning && _leases.IsHolder(handover) && MayVote && (handover.LacksData || ReplicaSelection.IsAnyEligible(State)))
                 {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, handover.LacksData
-                        ? $"The master '{Name}' has less than another data node and gives its role away"
+                        ? $"The master '{Name}' gives its role away: it has less than another data node, or cannot write quorum.json"
                         : $"The master '{Name}' is about to end and gives its role away"));
                     Failover.Start(manual: true, coordinated: !handover.LacksData, askedByMaster: true);
                 }

@@ -35,6 +35,7 @@ internal static class WireMessages
         (7001, "sentinel-view-asked/1"), (7001, "sentinel-view/1"), (7001, "master-leaves/1"), (7001, "membership-asked/1"), (7001, "other-cluster/1"),
         (7001, "node-announcement/2"), (7001, "shards-told/1"), (7001, "message-published/1"),
         (7004, "slot-ballot-joined/1"), (7004, "slot-map-chosen/1"),
+        (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"),
     ];
 
     /// <summary>Starts the system; it listens on a free port of loopback and joins nobody.</summary>
