@@ -172,6 +172,9 @@ internal sealed class ShardQuorum
         _journal.Begin();
     }
 
+    /// <summary>Whether the node last ran as a member since this machine started.</summary>
+    public bool IsSameBoot => _journal is { IsSameBoot: true };
+
     /// <summary>The node has read its files. Returns why it must not start with them, or null.</summary>
     /// <param name="files">What it has read.</param>
     /// <param name="keepsHistory">Whether the data keep the replication id that the files state.</param>

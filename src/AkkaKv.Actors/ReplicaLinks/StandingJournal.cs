@@ -61,6 +61,9 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
     /// <summary>Whether a replica may confirm the stream. A stopping one still applies it, but its files end where it stopped. Any thread may ask.</summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
+    /// <summary>Whether quorum.json was written since this machine started.</summary>
+    public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
+
     /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 

@@ -172,7 +172,7 @@ internal sealed class StartupLoad(
     private PersistenceSettings PersistenceNow => settings.Persistence with { LoadTruncated = engine.Settings.Held["aof-load-truncated"] == "yes" };
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
-        new(aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive };
+        new(aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
 
     private void End(object outcome)
     {

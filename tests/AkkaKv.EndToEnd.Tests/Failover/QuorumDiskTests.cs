@@ -37,6 +37,28 @@ public sealed class QuorumDiskTests
         Assert.Contains("amount=9000", File.ReadAllText(Path.Combine(kept, "appendonlydir", Path.GetFileName(increment))));
     }
 
+    [Fact]
+    public async Task Zeros_at_the_end_of_a_killed_members_file_are_damage_and_no_interrupted_write()
+    {
+        using var cluster = await LocalCluster.StartAsync();
+        var master = await cluster.MasterPortAsync();
+        var replica = cluster.DataPorts.First(port => port != master);
+        await Task.WhenAll(cluster.DataPorts.Select(WholeAsync));
+        await RespConnection.SetOnReplicasAsync(master, "balance", "amount=1000", replicas: 2);
+        var home = await HomeAsync(replica);
+        var increment = await Eventually.ResultAsync("the write in the file", () => Task.FromResult(
+            Directory.GetFiles(home, "*.incr.aof", SearchOption.AllDirectories).SingleOrDefault(path => File.ReadAllText(path).Contains("amount=1000", StringComparison.Ordinal))));
+        await KillAsync(replica);
+        var bytes = await File.ReadAllBytesAsync(increment);
+        bytes.AsSpan(bytes.AsSpan().IndexOf("amount=1000"u8)).Clear();
+        await File.WriteAllBytesAsync(increment, bytes);
+
+        using var started = cluster.StartAgain(replica);
+        await started.LineAsync("zeros have replaced the data");
+        await Eventually.TrueAsync("the value", async () => (await RespConnection.OnceAsync(replica, "GET", "balance")).Text == "amount=1000");
+        Assert.NotEmpty(Directory.GetDirectories(Path.Combine(home, "kept")));
+    }
+
     [FailingDiskFact]
     public async Task A_replica_that_cannot_write_quorum_json_or_its_increment_confirms_nothing_until_it_can()
     {

@@ -71,6 +71,9 @@ internal sealed class AofLoad(
     /// <summary>The node runs, and its writer has the files: they are only read.</summary>
     public bool IsLive { get; init; }
 
+    /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
+    public bool IsSameBoot { get; init; }
+
     /// <summary>After loading: the increment to go on with. Who takes it owns it.</summary>
     public IAofFile? Increment { get; private set; }
 
@@ -183,6 +186,8 @@ internal sealed class AofLoad(
             return;
         if (!isLast)
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
+        if (IsSameBoot && AofEnd.IsZeroed(handle, end))
+            throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
         if (!settings.LoadTruncated)
             throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
         log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);

@@ -1,0 +1,26 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace AkkaKv.Persistence.Aof;
+
+/// <summary>Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.</summary>
+public static class AofEnd
+{
+    /// <summary>Whether zeros stand where a checksummed block should be. A block that is merely cut short may end in zeros of its own values.</summary>
+    /// <param name="file">The increment.</param>
+    /// <param name="offset">Where its last whole block ends; less than its size.</param>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public static bool IsZeroed(SafeFileHandle file, long offset)
+    {
+        var size = RandomAccess.GetLength(file);
+        Span<byte> bytes = stackalloc byte[AofChecksum.LineLengthMax];
+        if (RandomAccess.Read(file, bytes[..1], size - 1) == 0 || bytes[0] != 0)
+            return false;
+
+        // Commands without a checksum line do not say how long they were meant to be.
+        var rest = bytes[..RandomAccess.Read(file, bytes, offset)];
+        if (rest is not [(byte)'#' or 0, ..])
+            return false;
+        var line = rest[..(rest.IndexOf((byte)'\n') + 1)];
+        return line.IsEmpty || (AofChecksum.TryRead(line, offset, out var block) && block.Length <= size - offset - line.Length);
+    }
+}
