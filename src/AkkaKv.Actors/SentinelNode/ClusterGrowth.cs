@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Sentinel;
@@ -44,13 +45,18 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
     }
 
     /// <summary>A node says what it is.</summary>
-    public void Hear(DataNodeStatus status)
+    public void Hear(DataNodeStatus status, ClusterView view)
     {
         if (!status.IsMaster || !_newcomers.Remove((status.Host, status.Port), out var name) || masters.Find(name) is not null)
             return;
         log.Info("{0} has come with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
         _joined.Add(name);
-        masters.Watch(SentinelConfiguration.Master(settings.Sentinel.MasterDefaults) with { Name = name, Address = new InstanceAddress(status.Host, status.Port) });
+        var address = new InstanceAddress(status.Host, status.Port);
+        masters.Watch(SentinelConfiguration.Master(settings.Sentinel.MasterDefaults) with { Name = name, Address = address });
+
+        // A shard that begins anew counts on from the failovers of the lost one. Otherwise everybody would keep its last master for the newer one.
+        if (view.Find(name) is { Epoch: > 0 } lost)
+            masters.Find(name)?.Tell(new ConfigurationRecalled(address, lost.Epoch + 1));
     }
 
     /// <summary>A master tells its load. Returns what is to be moved now; null: nothing.</summary>

@@ -79,6 +79,30 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
+    public async Task A_shard_that_begins_anew_is_not_mistaken_for_the_lost_one_that_had_failovers()
+    {
+        string[] cluster = ["shards=*", "nodes-per-shard=2"];
+        StartSentinel(Sentinel, cluster);
+        StartData(1, Sentinel, cluster);
+        StartData(2, Sentinel, cluster);
+        await AnswersAsync("OK", 1, "SET", "hello", "lost");
+        await AnswersAsync("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+        await AnswersAsync($"MOVED 866 {Address(2)}", 1, "GET", "hello");
+        foreach (int lost in (int[])[1, 2])
+        {
+            _processes[lost].Dispose();
+            _processes.Remove(lost);
+        }
+
+        await AnswersAsync("OK", Sentinel, "SENTINEL", "REMOVE", "shard1");
+        StartData(3, Sentinel, cluster);
+        StartData(4, Sentinel, cluster);
+
+        await AnswersAsync("OK", 3, "SET", "hello", "anew");
+        await Eventually.TrueAsync("the new master in the slot map", async () => (await CallAsync(4, "CLUSTER", "SLOTS"))[0][2][1].Integer == _basePort + 3);
+    }
+
+    [Fact]
     public async Task Nodes_take_no_orders_and_no_data_from_another_cluster_unless_an_operator_says_so()
     {
         string[] other = ["cluster.secret=the other cluster's secret"];
