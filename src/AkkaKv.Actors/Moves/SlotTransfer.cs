@@ -267,7 +267,7 @@ internal sealed class SlotTransfer : IKeyspaceWork
         {
             case Stage.Clearing when feed.Unanswered == 0 && !_isStartRefused:
                 feed.SendProbe();
-                feed.Ask("INFO", "memory", "replication");
+                feed.Ask("INFO", "memory", "replication", "keyspace");
                 Enter(Stage.Checking);
                 break;
             case Stage.Checking when feed.Unanswered == 0:

@@ -25,10 +25,13 @@ public sealed class MoveTargetTests
     [InlineData(0, "noeviction", null)]
     [InlineData(1000, "noeviction", 300L)]
     [InlineData(500, "noeviction", 0L)]
-    [InlineData(1000, "allkeys-lru", 1000L)]
+    [InlineData(1000, "allkeys-lru", 900L)]
+    [InlineData(1000, "volatile-ttl", 450L)]
     public void A_target_has_room_up_to_its_limit_and_a_cache_makes_room(long limit, string policy, long? room)
     {
-        var target = TargetFacts.Read($"$99\r\n# Memory\r\nused_memory:800\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\nmem_not_counted_for_evict:100\r\n\r\n");
+        var target = TargetFacts.Read(
+            $"$99\r\n# Memory\r\nused_memory:800\r\nused_memory_dataset:600\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\nmem_not_counted_for_evict:100\r\n"
+            + "# Keyspace\r\ndb0:keys=8,expires=2,avg_ttl=0\r\n\r\n");
         Assert.Equal(room, target.RoomBytes);
         Assert.Null(target.Refusal(room ?? long.MaxValue));
         Assert.Equal(room is not null, target.Refusal(1001) is not null);
