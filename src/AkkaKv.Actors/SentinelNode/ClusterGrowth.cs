@@ -16,7 +16,11 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters masters, ClusterPlaces? places, ILoggingAdapter log)
 {
+    /// <summary>Time for a shard's master to report, and for every sentinel to hear the same replicas.</summary>
+    private const long MasterlessMaxMs = 5_000;
+
     private readonly Dictionary<(string Host, int Port), string> _newcomers = [];
+    private readonly Dictionary<string, (long Since, InstanceAddress Followed)> _masterless = new(StringComparer.Ordinal);
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.GoesOn(shard, now) != false);
@@ -45,14 +49,19 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
     }
 
     /// <summary>A node says what it is.</summary>
-    public void Hear(DataNodeStatus status, ClusterView view)
+    public void Hear(DataNodeStatus status, ClusterView view, long now)
     {
-        if (!status.IsMaster || !_newcomers.Remove((status.Host, status.Port), out var name) || masters.Find(name) is not null)
+        if (!status.IsMaster)
+        {
+            HearReplica(status, view, now);
+            return;
+        }
+
+        if (!_newcomers.Remove((status.Host, status.Port), out var name) || masters.Find(name) is not null)
             return;
         log.Info("{0} has come with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
-        _joined.Add(name);
         var address = new InstanceAddress(status.Host, status.Port);
-        masters.Watch(SentinelConfiguration.Master(settings.Sentinel.MasterDefaults) with { Name = name, Address = address });
+        Watch(name, address);
 
         // A shard that begins anew counts on from the failovers of the lost one. Otherwise everybody would keep its last master for the newer one.
         if (view.Find(name) is { Epoch: > 0 } lost)
@@ -80,5 +89,33 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
     {
         _sharing.IsOn = masters.Options.Balance != false;
         _sharing.Except = masters.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    /// <summary>
+    /// After the sentinels have lost their state, a shard that owns slots may have only replicas, of a dead master or of each other. A node that they follow is then
+    /// watched as the master, so that a failover can replace it. All sentinels choose the smallest address.
+    /// </summary>
+    private void HearReplica(DataNodeStatus status, ClusterView view, long now)
+    {
+        if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)
+            return;
+        if (masters.Find(name) is not null || view.Find(name) is not null || view.Map?.RangesOf(name) is not { Count: > 0 })
+            return;
+        var followed = new InstanceAddress(status.MasterHost, status.MasterPort);
+        var (since, smallest) = _masterless.GetValueOrDefault(name, (now, followed));
+        if (string.CompareOrdinal(followed.ToString(), smallest.ToString()) < 0)
+            smallest = followed;
+        _masterless[name] = (since, smallest);
+        if (now - since < MasterlessMaxMs)
+            return;
+        log.Warning("{0} owns slots, but none of its nodes is a master. {1} is watched as its master until a failover replaces it", name, smallest);
+        Watch(name, smallest);
+    }
+
+    private void Watch(string name, InstanceAddress master)
+    {
+        _joined.Add(name);
+        _masterless.Remove(name);
+        masters.Watch(SentinelConfiguration.Master(settings.Sentinel.MasterDefaults) with { Name = name, Address = master });
     }
 }

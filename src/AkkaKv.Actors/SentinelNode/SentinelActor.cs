@@ -289,7 +289,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         if (_slots is not null)
         {
-            _growth.Hear(status, _slots.View);
+            _growth.Hear(status, _slots.View, SentinelClock.NowMs);
             _slots.Learn(status);
             _places?.Hear(status, _slots.View, SentinelClock.NowMs);
         }

@@ -103,6 +103,29 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
+    public async Task A_sentinel_that_lost_its_disk_finds_a_shard_whose_nodes_all_start_as_replicas()
+    {
+        string[] cluster = ["shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on"];
+        StartSentinel(Sentinel, cluster);
+        foreach (int node in (int[])[1, 2, 3])
+            StartData(node, Sentinel, cluster);
+        await AnswersAsync("OK", 1, "SET", "hello", "kept");
+        await Eventually.TrueAsync("three members", async () => await RespConnection.InfoAsync(_basePort + 1, "replication", "quorum_nodes_present") == "3/3", Patience);
+        foreach (int node in (int[])[2, 3])
+            await Eventually.TrueAsync("the map on disk", () => Task.FromResult(File.ReadAllText(Path.Combine(_directory.FullName, $"n{node}", "cluster.json")).Contains("16383", StringComparison.Ordinal)));
+        foreach (int number in (int[])[Sentinel, 1, 2, 3])
+            _processes[number].Dispose();
+        _processes.Clear();
+        Directory.Delete(Path.Combine(_directory.FullName, $"n{Sentinel}"), recursive: true);
+
+        StartSentinel(Sentinel, cluster);
+        StartData(2, Sentinel, cluster);
+        StartData(3, Sentinel, cluster);
+
+        await Eventually.TrueAsync("the key at a new master", async () => (await CallAsync(2, "GET", "hello")).Text == "kept" || (await CallAsync(3, "GET", "hello")).Text == "kept", Patience);
+    }
+
+    [Fact]
     public async Task Nodes_take_no_orders_and_no_data_from_another_cluster_unless_an_operator_says_so()
     {
         string[] other = ["cluster.secret=the other cluster's secret"];
