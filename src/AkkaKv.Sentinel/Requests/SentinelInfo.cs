@@ -106,6 +106,7 @@ public static class SentinelInfo
         ("uptime_in_seconds", Text(facts.UptimeSeconds)),
         ("uptime_in_days", Text(facts.UptimeSeconds / 86_400)),
         ("executable", facts.Executable),
+        .. facts.ClusterId.Length > 0 ? [("cluster_id", facts.ClusterId)] : Array.Empty<(string, string)>(),
     ];
 
     private static IEnumerable<(string Name, string Value)> SentinelSection(SentinelFacts facts, IReadOnlyList<MasterSummary> masters)
@@ -116,8 +117,6 @@ public static class SentinelInfo
         yield return ("sentinel_running_scripts", Text(facts.RunningScripts));
         yield return ("sentinel_scripts_queue_length", Text(facts.QueuedScripts));
         yield return ("sentinel_simulate_failure_flags", Text(facts.SimulatedFailures));
-        if (facts.ClusterId.Length > 0)
-            yield return ("cluster_id", facts.ClusterId);
         for (var index = 0; index < masters.Count; index++)
         {
             var master = masters[index];

@@ -105,9 +105,7 @@ public sealed class SentinelDifferentialTests
         Assert.Empty((await redis.CallAsync("SENTINEL", "HELP")).Items.Select(line => line.Text).Except(help));
     }
 
-    /// <summary>Without the cluster's id, which Redis does not have.</summary>
-    private static async Task<string> SentinelSectionAsync(RespConnection sentinel) => string.Join(
-        "\r\n", (await sentinel.CallAsync("INFO", "sentinel")).Text.Split("\r\n").Where(line => !line.StartsWith("cluster_id:", StringComparison.Ordinal)));
+    private static async Task<string> SentinelSectionAsync(RespConnection sentinel) => (await sentinel.CallAsync("INFO", "sentinel")).Text;
 
     private static List<(string Name, string Value)> Fields(RespValue map) => [.. map.Items.Chunk(2).Select(pair => (pair[0].Text, pair[1].Text))];
 
