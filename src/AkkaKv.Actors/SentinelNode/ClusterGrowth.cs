@@ -45,6 +45,8 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
             _newcomers[(announcement.Host, announcement.Port)] = name;
+        else
+            _newcomers.Remove((announcement.Host, announcement.Port));
         return joining;
     }
 
