@@ -34,9 +34,9 @@ internal sealed class UnfitMaster(MonitorState monitor)
         if (master.Quorum?.Epoch > _blockedEpoch)
             (_attempts, _hasTried) = (0, false);
 
-        var answers = master is { Quorum: not null, ReportedRole: InstanceRole.Master, Link.IsUp: true };
+        var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? LastingObstacle(master) : null;
-        var reason = obstacle ?? (answers ? Rivalry() : null);
+        var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null);
         if (reason is not null && !master.IsDeposed)
             monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
         _hasTried |= obstacle is not null;
@@ -57,7 +57,7 @@ internal sealed class UnfitMaster(MonitorState monitor)
             return null;
         }
 
-        _blockedEpoch = master.Quorum!.Epoch;
+        _blockedEpoch = master.Quorum?.Epoch ?? _blockedEpoch;
         _blockedSince ??= monitor.Now;
         var pauseMs = _attempts == 0 ? 0 : SecondAttemptMs << Math.Min(_attempts - 1, DoublingsMax);
         return monitor.Now - _blockedSince >= Math.Max(PatienceMinMs, monitor.Settings.DownAfterMs) + pauseMs ? obstacle : null;
@@ -65,19 +65,28 @@ internal sealed class UnfitMaster(MonitorState monitor)
 
     private string? Obstacle(WatchedMaster master)
     {
-        if (master.Quorum!.IsCutOff && HasMajority(master, needsClusterPort: false))
+        if (master.Quorum is not { } quorum)
+        {
+            // A node with a new disk can answer at the master's address while it waits for a place.
+            var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
+            return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
+                ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has all its data"
+                : null;
+        }
+
+        if (quorum.IsCutOff && HasMajority(master, quorum, needsClusterPort: false))
             return "it does not hear from a majority of its data nodes, which run and have all their data. Check the network between the data nodes";
-        if (master is { HasLostLease: true, TellsItsState: false } && HasMajority(master, needsClusterPort: true))
+        if (master is { HasLostLease: true, TellsItsState: false } && HasMajority(master, quorum, needsClusterPort: true))
             return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. Check the network between it and the sentinels";
         return null;
     }
 
     /// <summary>Whether the replicas alone are a majority that could elect one of them.</summary>
-    private bool HasMajority(WatchedMaster master, bool needsClusterPort) => monitor.Replicas
+    private bool HasMajority(WatchedMaster master, QuorumReport quorum, bool needsClusterPort) => monitor.Replicas
         .Where(replica => replica is { IsDown: false, Link.IsUp: true, ReportedRole: InstanceRole.Replica, Quorum.IsWhole: true }
             && replica.MasterAddress == master.Address
-            && master.Quorum!.Members.Contains(replica.Quorum.Name)
+            && quorum.Members.Contains(replica.Quorum.Name)
             && (replica.TellsItsState || !needsClusterPort))
         .DistinctBy(replica => replica.Quorum!.Name)
-        .Count() >= master.Quorum!.Majority;
+        .Count() >= quorum.Majority;
 }

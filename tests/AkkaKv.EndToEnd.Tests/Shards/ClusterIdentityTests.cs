@@ -103,7 +103,7 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
-    public async Task A_sentinel_that_lost_its_disk_finds_a_shard_whose_nodes_all_start_as_replicas()
+    public async Task A_sentinel_that_lost_its_disk_finds_a_shard_whose_master_lost_its_disk_too()
     {
         string[] cluster = ["shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on"];
         StartSentinel(Sentinel, cluster);
@@ -116,11 +116,12 @@ public sealed class ClusterIdentityTests : IDisposable
         foreach (int number in (int[])[Sentinel, 1, 2, 3])
             _processes[number].Dispose();
         _processes.Clear();
+        Directory.Delete(Path.Combine(_directory.FullName, "n1"), recursive: true);
         Directory.Delete(Path.Combine(_directory.FullName, $"n{Sentinel}"), recursive: true);
 
         StartSentinel(Sentinel, cluster);
-        StartData(2, Sentinel, cluster);
-        StartData(3, Sentinel, cluster);
+        foreach (int node in (int[])[1, 2, 3])
+            StartData(node, Sentinel, cluster);
 
         await Eventually.TrueAsync("the key at a new master", async () => (await CallAsync(2, "GET", "hello")).Text == "kept" || (await CallAsync(3, "GET", "hello")).Text == "kept", Patience);
     }
