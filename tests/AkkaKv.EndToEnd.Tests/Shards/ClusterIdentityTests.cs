@@ -73,7 +73,7 @@ public sealed class ClusterIdentityTests : IDisposable
 
         async Task HandOverToAsync(int next)
         {
-            await AnswersAsync("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+            await HandOverAsync(from: 3 - next, to: next);
             await AnswersAsync($"MOVED 866 {Address(next)}", 3, "GET", "hello");
         }
     }
@@ -86,20 +86,20 @@ public sealed class ClusterIdentityTests : IDisposable
         StartData(1, Sentinel, cluster);
         StartData(2, Sentinel, cluster);
         await AnswersAsync("OK", 1, "SET", "hello", "lost");
-        await AnswersAsync("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+        await HandOverAsync(from: 1, to: 2);
         await AnswersAsync($"MOVED 866 {Address(2)}", 1, "GET", "hello");
         foreach (int lost in (int[])[1, 2])
         {
             _processes[lost].Dispose();
-            _processes.Remove(lost);
+            Directory.Delete(Path.Combine(_directory.FullName, $"n{lost}"), recursive: true);
         }
 
         await AnswersAsync("OK", Sentinel, "SENTINEL", "REMOVE", "shard1");
-        StartData(3, Sentinel, cluster);
-        StartData(4, Sentinel, cluster);
+        StartData(1, Sentinel, cluster);
+        StartData(2, Sentinel, cluster);
 
-        await AnswersAsync("OK", 3, "SET", "hello", "anew");
-        await Eventually.TrueAsync("the new master in the slot map", async () => (await CallAsync(4, "CLUSTER", "SLOTS"))[0][2][1].Integer == _basePort + 3);
+        await AnswersAsync("OK", 1, "SET", "hello", "anew");
+        await AnswersAsync($"MOVED 866 {Address(1)}", 2, "GET", "hello");
     }
 
     [Fact]
@@ -180,6 +180,14 @@ public sealed class ClusterIdentityTests : IDisposable
         RespValue first = await Eventually.ResultAsync(
             "an answer other than LOADING", async () => await CallAsync(2, "AUTH", "app", "secret") is var reply && reply.Text.StartsWith("LOADING", StringComparison.Ordinal) ? null : reply, Patience);
         Assert.Equal("OK", first.Text);
+    }
+
+    /// <summary>A master refuses to hand over to a replica that is not online yet.</summary>
+    private async Task HandOverAsync(int from, int to)
+    {
+        await Eventually.TrueAsync($"n{to} as a replica of n{from}", async () =>
+            (await CallAsync(from, "INFO", "replication")).Text.Contains($"port={_basePort + to},state=online", StringComparison.Ordinal), Patience);
+        await AnswersAsync("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
     }
 
     private string Address(int number) => $"127.0.0.1:{_basePort + number}";

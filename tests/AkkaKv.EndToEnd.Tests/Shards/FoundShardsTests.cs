@@ -121,6 +121,20 @@ public sealed class FoundShardsTests : IDisposable
             _basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "REPLICATE", (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text)).Text);
 
         string id = (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
+
+        // redis-cli gives up at a node that has not heard of the newcomer, and each sentinel tells the nodes what it knows itself.
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            await Eventually.TrueAsync("the newcomer at every sentinel", async () =>
+                (await RespConnection.OnceAsync(_basePort + Sentinel + number, "SENTINEL", "REPLICAS", "shard1")).Items.Count == 3, Patience);
+        }
+
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            await Eventually.TrueAsync("the newcomer at every node", async () =>
+                (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Contains(id, StringComparison.Ordinal), Patience);
+        }
+
         (code, output) = await TestProcess.RunAsync("redis-cli", "--cluster", "del-node", $"127.0.0.1:{_basePort + Data + 1}", id);
         Assert.True(code == 0, output);
         await Eventually.TrueAsync("a node without a place", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);

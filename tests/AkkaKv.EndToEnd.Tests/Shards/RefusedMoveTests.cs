@@ -43,6 +43,9 @@ public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
     public async Task A_move_to_a_target_without_room_fails_before_it_copies_and_the_operator_reads_why()
     {
         long used = long.Parse((await RespConnection.InfoAsync(_target, "memory", "used_memory"))!, CultureInfo.InvariantCulture);
+
+        // Larger than the whole limit: the target may still be freeing what an earlier test left there.
+        await RespConnection.OnceAsync(_source, "SETRANGE", Key, $"{used + 2_000_000}", "x");
         await OkAsync(_target, "CONFIG", "SET", "maxmemory", $"{used + 1_000_000}");
         try
         {
