@@ -1,0 +1,57 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaKv.Node;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Presents actors and their surroundings to the cores, which do not know Akka.</summary>
+internal static class ActorAdapters
+{
+    /// <summary>The machine of an actor system: the one given to <see cref="RunOn"/>, or else the real one.</summary>
+    public static Machine GetMachine(this ActorSystem system) => system.TryGetExtension<MachineExtension>(out var extension) ? extension.Machine : Machine.Real;
+
+    /// <inheritdoc cref="GetMachine(ActorSystem)"/>
+    public static Machine GetMachine(this IActorContext context) => context.System.GetMachine();
+
+    /// <summary>Sets the machine of a new actor system, before any of our actors is started in it.</summary>
+    public static void RunOn(this ActorSystem system, Machine machine) => system.RegisterExtension(new MachineExtensionId(machine));
+
+    /// <summary>A mailbox whose messages go to this actor.</summary>
+    /// <param name="actor">The receiver.</param>
+    /// <param name="sender">The sender of all messages; null: none.</param>
+    public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
+
+    /// <summary>The same log, for a core.</summary>
+    public static ILog AsLog(this ILoggingAdapter log) => new CoreLog(log);
+
+    private sealed record MachineExtension(Machine Machine) : IExtension;
+
+    private sealed class MachineExtensionId(Machine machine) : ExtensionIdProvider<MachineExtension>
+    {
+        public override MachineExtension CreateExtension(ExtendedActorSystem system) => new(machine);
+    }
+
+    private sealed class ActorMailbox(ICanTell actor, IActorRef? sender) : IMailbox
+    {
+        public void Post(object message) => actor.Tell(message, sender);
+    }
+
+    private sealed class CoreLog(ILoggingAdapter log) : ILog
+    {
+        public void Debug(string format, params object?[] arguments) => Write(LogLevel.DebugLevel, null, format, arguments);
+
+        public void Info(string format, params object?[] arguments) => Write(LogLevel.InfoLevel, null, format, arguments);
+
+        public void Warning(string format, params object?[] arguments) => Write(LogLevel.WarningLevel, null, format, arguments);
+
+        public void Error(string format, params object?[] arguments) => Write(LogLevel.ErrorLevel, null, format, arguments);
+
+        public void Error(Exception cause, string format, params object?[] arguments) => Write(LogLevel.ErrorLevel, cause, format, arguments);
+
+        private void Write(LogLevel level, Exception? cause, string format, object?[] arguments)
+        {
+            if (log.IsEnabled(level))
+                log.Log(level, cause, arguments.Length == 0 ? format : string.Format(System.Globalization.CultureInfo.InvariantCulture, format, arguments));
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node;
+
+/// <summary>Everything outside a node that it reads or changes. These are the only parts that the simulator replaces.</summary>
+public sealed record Machine
+{
+    /// <summary>The machine that this process runs on.</summary>
+    public static Machine Real { get; } = new()
+    {
+        Clock = SystemClock.Instance,
+        Random = SystemRandom.Instance,
+        Workers = SystemWorkers.Instance,
+    };
+
+    /// <summary>The time.</summary>
+    public required IClock Clock { get; init; }
+
+    /// <summary>Random numbers.</summary>
+    public required IRandomSource Random { get; init; }
+
+    /// <summary>Background work and timers.</summary>
+    public required IWorkers Workers { get; init; }
+}

@@ -1,0 +1,26 @@
+namespace AkkaKv.Platform;
+
+/// <summary>Runs work beside the caller. Safe from any thread.</summary>
+/// <remarks>
+/// The simulator runs each piece of work whole, on its only thread, at a time of its choosing. So work must never wait for other work, except through <see cref="WaitUntil"/>.
+/// </remarks>
+public interface IWorkers
+{
+    /// <summary>Runs short work soon, without allocating.</summary>
+    void Run(IThreadPoolWorkItem work);
+
+    /// <summary>Runs short work soon.</summary>
+    void Run(Action work);
+
+    /// <summary>Runs work that may block on the disk for long, on a thread of its own.</summary>
+    void RunLong(string name, Action work);
+
+    /// <summary>Runs short work once after a delay. Disposing the result cancels it.</summary>
+    IDisposable RunAfter(TimeSpan delay, Action work);
+
+    /// <summary>Blocks the caller until other work has made a condition true. It polls, so it is for rare events such as a shutdown.</summary>
+    /// <param name="isDone">The condition.</param>
+    /// <param name="timeout">The longest wait, or <see cref="Timeout.InfiniteTimeSpan"/>.</param>
+    /// <returns>False after the timeout.</returns>
+    bool WaitUntil(Func<bool> isDone, TimeSpan timeout);
+}

@@ -1,0 +1,17 @@
+using System.Security.Cryptography;
+
+namespace AkkaKv.Platform;
+
+/// <summary>The operating system's random numbers.</summary>
+public sealed class SystemRandom : IRandomSource
+{
+    private SystemRandom()
+    {
+    }
+
+    /// <summary>The only one.</summary>
+    public static SystemRandom Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public void Fill(Span<byte> bytes) => RandomNumberGenerator.Fill(bytes);
+}

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace AkkaKv.Platform;
+
+/// <summary>The threads and timers of .NET.</summary>
+public sealed class SystemWorkers : IWorkers
+{
+    /// <summary>The garbage collector stops a timer that nothing refers to.</summary>
+    private static readonly ConcurrentDictionary<Delayed, bool> Pending = new();
+
+    private SystemWorkers()
+    {
+    }
+
+    /// <summary>The only one.</summary>
+    public static SystemWorkers Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public void Run(IThreadPoolWorkItem work) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+
+    /// <inheritdoc/>
+    public void Run(Action work) => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
+
+    /// <inheritdoc/>
+    /// <remarks>If the system refuses a thread, for lack of descriptors or by a limit on processes, the pool does the work.</remarks>
+    public void RunLong(string name, Action work)
+    {
+        try
+        {
+            new Thread(work.Invoke) { IsBackground = true, Name = name }.Start();
+        }
+        catch (OutOfMemoryException)
+        {
+            Run(work);
+        }
+    }
+
+    /// <inheritdoc/>
+    public IDisposable RunAfter(TimeSpan delay, Action work) => new Delayed(delay, work);
+
+    /// <inheritdoc/>
+    public bool WaitUntil(Func<bool> isDone, TimeSpan timeout)
+    {
+        var start = Stopwatch.GetTimestamp();
+        for (var spinner = default(SpinWait); !isDone(); spinner.SpinOnce())
+        {
+            if (timeout != Timeout.InfiniteTimeSpan && Stopwatch.GetElapsedTime(start) >= timeout)
+                return false;
+        }
+        return true;
+    }
+
+    private sealed class Delayed : IDisposable
+    {
+        private readonly Action _work;
+        private readonly Timer _timer;
+
+        public Delayed(TimeSpan delay, Action work)
+        {
+            _work = work;
+            _timer = new Timer(static delayed => ((Delayed)delayed!).Elapse(), this, Timeout.Infinite, Timeout.Infinite);
+            Pending[this] = true;
+            _timer.Change(delay, Timeout.InfiniteTimeSpan);
+        }
+
+        public void Dispose() => TryEnd();
+
+        private void Elapse()
+        {
+            if (TryEnd())
+                _work();
+        }
+
+        private bool TryEnd()
+        {
+            _timer.Dispose();
+            return Pending.TryRemove(this, out _);
+        }
+    }
+}

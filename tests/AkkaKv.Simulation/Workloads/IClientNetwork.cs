@@ -1,0 +1,21 @@
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>The network as a simulated client sees it. Callbacks are never called from inside a call.</summary>
+internal interface IClientNetwork
+{
+    /// <summary>Begins to connect. Bytes that are sent meanwhile leave when the connection is made.</summary>
+    /// <param name="host">The server's address.</param>
+    /// <param name="port">Its port.</param>
+    /// <param name="received">Gets the bytes that arrive, split anywhere.</param>
+    /// <param name="closed">Called once if the connection fails or the server ends it. Its argument is false if it was never made, so that the server got nothing.</param>
+    IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed);
+}
+
+/// <summary>A client's connection.</summary>
+internal interface IClientSocket
+{
+    void Send(ReadOnlySpan<byte> bytes);
+
+    /// <summary>No callback follows. What was sent may still arrive at the server, much later.</summary>
+    void Close();
+}
