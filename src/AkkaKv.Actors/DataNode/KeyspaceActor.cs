@@ -19,6 +19,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -36,6 +37,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
     /// <summary>What a frame between nodes can carry, with some room for the rest of it.</summary>
     private const int PublishedBytesMax = 7 * 1024 * 1024;
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly NodeSettings _settings;
     private readonly Fence? _fence;
@@ -115,7 +117,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _role = new RoleAgreement(
             settings.Replication.MasterName,
             startsAsMaster: settings.Cluster.Enabled && settings.Replication.ReplicaOf is null && settings.Replication.RoleWait > TimeSpan.Zero,
-            Environment.TickCount64 + (long)settings.Replication.RoleWait.TotalMilliseconds);
+            _machine.Clock.MonotonicMs + (long)settings.Replication.RoleWait.TotalMilliseconds);
         _startup = new StartupLoad(_persistence, _aof, settings, _engine, _replication);
         _server.LoadAof = _startup.Reload;
     }
@@ -275,7 +277,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             case HasSuccessor:
                 Sender.Tell(!_isStopped && _replication.HasSuccessor);
                 break;
-            case PrepareStop stop when (_replication.IsFailingOver || _engine.AwaitsSuccessor) && Environment.TickCount64 < (_handsOverUntilMs ??= Environment.TickCount64 + HandoverMaxMs):
+            case PrepareStop stop when (_replication.IsFailingOver || _engine.AwaitsSuccessor) && _machine.Clock.MonotonicMs < (_handsOverUntilMs ??= _machine.Clock.MonotonicMs + HandoverMaxMs):
                 // Its successor has yet to hear that it is one, or to answer the last clients.
                 PrepareStopSoon(stop);
                 break;
@@ -302,7 +304,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
 
     private void OnCron()
     {
-        if (_role.GiveUpWaiting(Environment.TickCount64))
+        if (_role.GiveUpWaiting(_machine.Clock.MonotonicMs))
         {
             _log.Warning("No sentinel has said who is master: this node serves as the master that its configuration makes it");
             _replication.ConfirmMaster();
@@ -372,8 +374,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
     {
         if (_isStopped && _replication.LeavesBehind)
         {
-            _waitsUntilMs ??= Environment.TickCount64 + (1000 * long.Parse(_engine.Settings.Held["shutdown-timeout"], CultureInfo.InvariantCulture));
-            if (Environment.TickCount64 < _waitsUntilMs)
+            _waitsUntilMs ??= _machine.Clock.MonotonicMs + (1000 * long.Parse(_engine.Settings.Held["shutdown-timeout"], CultureInfo.InvariantCulture));
+            if (_machine.Clock.MonotonicMs < _waitsUntilMs)
             {
                 Context.System.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(5), Self, answer, Sender);
                 return;
@@ -491,7 +493,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             Hostname = _engine.Settings.Held["cluster-announce-hostname"],
             NodeTimeoutMs = _nodeTimeoutMs,
         };
-        var now = Environment.TickCount64;
+        var now = _machine.Clock.MonotonicMs;
         if (status == _told && now - _toldAt < NodeActor.RepeatInterval.TotalMilliseconds)
             return;
         _told = status;
