@@ -15,6 +15,14 @@ public interface IWorkers
     /// <summary>Runs work that may block on the disk for long, on a thread of its own.</summary>
     void RunLong(string name, Action work);
 
+    /// <summary>
+    /// Starts a thread for a job that may block on the disk and must react quickly. Its first step runs when it is woken. Steps run one at a time, each as a piece of work of its own, and
+    /// a message that a step posts is never handled inside that step.
+    /// </summary>
+    /// <param name="name">The thread's name.</param>
+    /// <param name="step">Does the next part of the job.</param>
+    IWorker StartWorker(string name, Func<NextStep> step);
+
     /// <summary>Runs short work once after a delay. Disposing the result cancels it.</summary>
     IDisposable RunAfter(TimeSpan delay, Action work);
 

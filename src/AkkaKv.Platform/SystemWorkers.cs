@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaKv.Platform;
 
@@ -37,6 +38,14 @@ public sealed class SystemWorkers : IWorkers
     }
 
     /// <inheritdoc/>
+    public IWorker StartWorker(string name, Func<NextStep> step)
+    {
+        var worker = new Worker(step);
+        RunLong(name, worker.Run);
+        return worker;
+    }
+
+    /// <inheritdoc/>
     public IDisposable RunAfter(TimeSpan delay, Action work) => new Delayed(delay, work);
 
     /// <inheritdoc/>
@@ -49,6 +58,24 @@ public sealed class SystemWorkers : IWorkers
                 return false;
         }
         return true;
+    }
+
+    [SuppressMessage("Design", "CA1001", Justification = "Wake may be called after the job has ended, so the event is left to its finalizer.")]
+    private sealed class Worker(Func<NextStep> step) : IWorker
+    {
+        private readonly AutoResetEvent _woken = new(initialState: false);
+
+        public void Wake() => _woken.Set();
+
+        public void Run()
+        {
+            ThreadBorrowing.Forbid();
+            for (var next = NextStep.WhenWoken; !next.HasEnded; next = step())
+            {
+                if (next.WaitMs != 0)
+                    _woken.WaitOne(next.WaitMs);
+            }
+        }
     }
 
     private sealed class Delayed : IDisposable

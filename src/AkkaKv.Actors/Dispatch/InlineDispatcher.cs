@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Configuration;
 using Akka.Dispatch;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Dispatch;
 
@@ -20,9 +21,6 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <summary>So long a borrowed thread goes on with what was not its own message before it passes the rest on.</summary>
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
-    [ThreadStatic]
-    private static bool _isSpared;
-
     /// <summary>Each dispatcher has its own: a mailbox of remoting must not wait in a thread's queue until the keyspace has ended a long command.</summary>
     private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
 
@@ -36,12 +34,12 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// The calling thread is never borrowed from now on; what it tells runs on the thread pool. For threads that everybody waits for, such as that of the
     /// scheduler: a batch that another thread brings meanwhile may take its time.
     /// </summary>
-    public static void SpareThisThread() => _isSpared = true;
+    public static void SpareThisThread() => ThreadBorrowing.Forbid();
 
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (_isSpared)
+        if (ThreadBorrowing.IsForbidden)
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         else
             _trampoline.Value!.Run(run);
