@@ -1,0 +1,21 @@
+using Akka.Actor;
+
+namespace AkkaKv.Actors.Cluster;
+
+/// <summary>Finds the <see cref="IMembership"/> of an actor system.</summary>
+internal static class MembershipExtension
+{
+    /// <summary>The one given to <see cref="UseMembership"/>, or else that of Akka.Cluster.</summary>
+    public static IMembership GetMembership(this IActorContext context) =>
+        context.System.TryGetExtension<Holder>(out var holder) ? holder.Membership : new AkkaMembership((ExtendedActorSystem)context.System);
+
+    /// <summary>Sets the membership of a new actor system, before any of our actors is started in it.</summary>
+    public static void UseMembership(this ActorSystem system, IMembership membership) => system.RegisterExtension(new HolderId(membership));
+
+    private sealed record Holder(IMembership Membership) : IExtension;
+
+    private sealed class HolderId(IMembership membership) : ExtensionIdProvider<Holder>
+    {
+        public override Holder CreateExtension(ExtendedActorSystem system) => new(membership);
+    }
+}
