@@ -11,6 +11,7 @@ public sealed record Machine
         Clock = SystemClock.Instance,
         Random = SystemRandom.Instance,
         Workers = SystemWorkers.Instance,
+        Disk = SystemDisk.Instance,
     };
 
     /// <summary>The time.</summary>
@@ -21,4 +22,7 @@ public sealed record Machine
 
     /// <summary>Background work and timers.</summary>
     public required IWorkers Workers { get; init; }
+
+    /// <summary>Files.</summary>
+    public required IDisk Disk { get; init; }
 }

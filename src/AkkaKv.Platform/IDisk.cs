@@ -1,0 +1,66 @@
+namespace AkkaKv.Platform;
+
+/// <summary>A machine's file system, at the level of system calls. Safe from any thread.</summary>
+/// <remarks>
+/// The calls throw what <see cref="File"/> and <see cref="Directory"/> throw: an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.
+/// A file's bytes survive a loss of power after <see cref="IDiskFile.Sync"/>, and its name after <see cref="SyncDirectory"/>.
+/// </remarks>
+public interface IDisk
+{
+    /// <summary>Changes whenever the machine starts, and so whenever unsynced data may have been lost. Empty if the system has no such id.</summary>
+    string BootId { get; }
+
+    /// <summary>Keeps this process's temporary files apart from those of other processes on the machine.</summary>
+    int ProcessId { get; }
+
+    /// <summary>Opens a file, without a buffer.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="mode">Whether it is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>
+    /// <param name="access">What the caller will do with it.</param>
+    /// <param name="share">What others may do meanwhile. <see cref="FileShare.None"/> takes a lock that ends with the process.</param>
+    /// <param name="options">Hints for the system, or <see cref="FileOptions.DeleteOnClose"/>.</param>
+    /// <param name="permissions">Those of a new file on Unix; null for the usual ones.</param>
+    IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null);
+
+    /// <summary>Whether a file has this path.</summary>
+    bool FileExists(string path);
+
+    /// <summary>Whether a directory has this path.</summary>
+    bool DirectoryExists(string path);
+
+    /// <summary>The length and other details of a file, or null if there is no such file.</summary>
+    FileStatus? GetStatus(string path);
+
+    /// <summary>The file that a symbolic link finally leads to, or the path itself if it is no link.</summary>
+    string ResolveLinks(string path);
+
+    /// <summary>The paths of the files in a directory, in any order.</summary>
+    string[] ListFiles(string directory);
+
+    /// <summary>The paths of the directories in a directory, in any order.</summary>
+    string[] ListDirectories(string directory);
+
+    /// <summary>Renames a file in one step.</summary>
+    void Move(string source, string target, bool overwrite = false);
+
+    /// <summary>Copies a file with its permissions.</summary>
+    void Copy(string source, string target, bool overwrite = false);
+
+    /// <summary>Gives a file a second name. Returns false if that fails, as on a file system without hard links.</summary>
+    bool TryLink(string source, string target);
+
+    /// <summary>Deletes a file if it exists. Its directory must exist.</summary>
+    void Delete(string path);
+
+    /// <summary>Creates a directory and its missing parents.</summary>
+    void CreateDirectory(string path);
+
+    /// <summary>Renames a directory or a file. The target must not exist.</summary>
+    void MoveDirectory(string source, string target);
+
+    /// <summary>Deletes a directory, which must be empty unless <paramref name="recursive"/> is true.</summary>
+    void DeleteDirectory(string path, bool recursive = false);
+
+    /// <summary>Makes the names in a directory survive a loss of power.</summary>
+    void SyncDirectory(string path);
+}

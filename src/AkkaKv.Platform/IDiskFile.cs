@@ -1,0 +1,22 @@
+namespace AkkaKv.Platform;
+
+/// <summary>An open file of an <see cref="IDisk"/>. It has no buffer and no position.</summary>
+public interface IDiskFile : IDisposable
+{
+    /// <summary>The length in bytes. Each reading is a system call.</summary>
+    long Length { get; }
+
+    /// <summary>Reads from an offset. Returns the number of bytes read, which is 0 at the end of the file.</summary>
+    int Read(Span<byte> buffer, long offset);
+
+    /// <summary>Writes at an offset.</summary>
+    /// <exception cref="IOException">The disk is full or broken. Some of the bytes may have been written.</exception>
+    void Write(ReadOnlySpan<byte> bytes, long offset);
+
+    /// <summary>Cuts the file, or extends it with zeros.</summary>
+    void SetLength(long length);
+
+    /// <summary>Makes what was written survive a loss of power (fsync).</summary>
+    /// <exception cref="IOException">The disk may not have the bytes. A later call that succeeds proves nothing about them.</exception>
+    void Sync();
+}

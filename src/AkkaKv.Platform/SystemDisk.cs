@@ -1,0 +1,116 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace AkkaKv.Platform;
+
+/// <summary>The operating system's files.</summary>
+public sealed class SystemDisk : IDisk
+{
+    private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
+
+    private SystemDisk()
+    {
+    }
+
+    /// <summary>The only one.</summary>
+    public static SystemDisk Instance { get; } = new();
+
+    /// <inheritdoc/>
+    /// <remarks>Only Linux has one.</remarks>
+    public string BootId
+    {
+        get
+        {
+            try
+            {
+                return File.Exists(BootIdPath) ? File.ReadAllText(BootIdPath).Trim() : "";
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return "";
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public int ProcessId => Environment.ProcessId;
+
+    /// <inheritdoc/>
+    public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null)
+    {
+        // File.OpenHandle cannot set the permissions of a new file.
+        var settings = new FileStreamOptions { Mode = mode, Access = access, Share = share, Options = options, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            settings.UnixCreateMode = permissions;
+        return new OpenFile(new FileStream(path, settings));
+    }
+
+    /// <inheritdoc/>
+    public bool FileExists(string path) => File.Exists(path);
+
+    /// <inheritdoc/>
+    public bool DirectoryExists(string path) => Directory.Exists(path);
+
+    /// <inheritdoc/>
+    public FileStatus? GetStatus(string path) =>
+        new FileInfo(path) is { Exists: true } file ? new FileStatus(file.Length, file.LastWriteTimeUtc, OperatingSystem.IsWindows() ? null : file.UnixFileMode) : null;
+
+    /// <inheritdoc/>
+    public string ResolveLinks(string path) => File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+
+    /// <inheritdoc/>
+    public string[] ListFiles(string directory) => Directory.GetFiles(directory);
+
+    /// <inheritdoc/>
+    public string[] ListDirectories(string directory) => Directory.GetDirectories(directory);
+
+    /// <inheritdoc/>
+    public void Move(string source, string target, bool overwrite = false) => File.Move(source, target, overwrite);
+
+    /// <inheritdoc/>
+    public void Copy(string source, string target, bool overwrite = false) => File.Copy(source, target, overwrite);
+
+    /// <inheritdoc/>
+    public bool TryLink(string source, string target) => !OperatingSystem.IsWindows() && UnixFiles.TryLink(source, target);
+
+    /// <inheritdoc/>
+    public void Delete(string path) => File.Delete(path);
+
+    /// <inheritdoc/>
+    public void CreateDirectory(string path) => Directory.CreateDirectory(path);
+
+    /// <inheritdoc/>
+    public void MoveDirectory(string source, string target) => Directory.Move(source, target);
+
+    /// <inheritdoc/>
+    public void DeleteDirectory(string path, bool recursive = false) => Directory.Delete(path, recursive);
+
+    /// <inheritdoc/>
+    public void SyncDirectory(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+            UnixFiles.SyncDirectory(path);
+    }
+
+    private sealed class OpenFile(FileStream stream) : IDiskFile
+    {
+        private readonly SafeFileHandle _handle = stream.SafeFileHandle;
+
+        public long Length => RandomAccess.GetLength(_handle);
+
+        public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(_handle, buffer, offset);
+
+        public void Write(ReadOnlySpan<byte> bytes, long offset) => RandomAccess.Write(_handle, bytes, offset);
+
+        public void SetLength(long length) => RandomAccess.SetLength(_handle, length);
+
+        public void Sync()
+        {
+            if (OperatingSystem.IsWindows())
+                RandomAccess.FlushToDisk(_handle);
+            else
+                UnixFiles.Sync(_handle);
+        }
+
+        public void Dispose() => stream.Dispose();
+    }
+}

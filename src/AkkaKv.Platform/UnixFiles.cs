@@ -1,0 +1,96 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace AkkaKv.Platform;
+
+/// <summary>The file calls of libc that .NET lacks, or whose errors it hides: its <c>Flush(true)</c> and <c>FlushToDisk</c> return normally when fsync fails.</summary>
+public static partial class UnixFiles
+{
+    /// <summary>A name of its own, so that the resolver leaves this assembly's other calls of libc alone.</summary>
+    private const string Library = "libc-files";
+
+    private const int Interrupted = 4;
+    private const int BadDescriptor = 9;
+    private const int IsDirectory = 21;
+    private const int InvalidArgument = 22;
+
+    // Looked up as a C program does it, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these calls.
+    static UnixFiles() => NativeLibrary.SetDllImportResolver(
+        typeof(UnixFiles).Assembly,
+        static (name, assembly, search) => name != Library ? 0 : OperatingSystem.IsLinux() ? NativeLibrary.GetMainProgramHandle() : NativeLibrary.Load("libc", assembly, search));
+
+    /// <summary>Whether an error of fsync means that this file system cannot sync directories (CIFS, some of FUSE). Redis ignores the same two errors.</summary>
+    public static bool IsUnsupported(int error) => error is BadDescriptor or InvalidArgument;
+
+    internal static bool TryLink(string source, string target) => Link(source, target) == 0;
+
+    internal static void Sync(SafeFileHandle file)
+    {
+        var isHeld = false;
+        try
+        {
+            file.DangerousAddRef(ref isHeld);
+            if (SyncDescriptor((int)file.DangerousGetHandle()) is not 0 and var error)
+                throw new IOException($"fsync failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
+        }
+        finally
+        {
+            if (isHeld)
+                file.DangerousRelease();
+        }
+    }
+
+    internal static void SyncDirectory(string directory)
+    {
+        const int OpenReadOnly = 0;
+        var descriptor = Open(directory, OpenReadOnly);
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() == IsDirectory)
+            return;
+        if (descriptor < 0)
+            throw new IOException($"Cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+        try
+        {
+            if (Fsync(descriptor) != 0 && !IsUnsupported(Marshal.GetLastPInvokeError()))
+                throw new IOException($"Cannot force {directory} to the disk: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+        finally
+        {
+            _ = Close(descriptor);
+        }
+    }
+
+    /// <summary>Returns errno, or 0.</summary>
+    private static int SyncDescriptor(int descriptor)
+    {
+        // On macOS, fsync leaves the data in the drive's cache. Some file systems there support nothing better.
+        const int FullFsync = 51;
+        const int NotATerminal = 25;
+        const int NotSupportedOnMac = 45;
+        var isFull = OperatingSystem.IsMacOS();
+        while ((isFull ? Control(descriptor, FullFsync) : Fsync(descriptor)) != 0)
+        {
+            var error = Marshal.GetLastPInvokeError();
+            if (isFull && error is InvalidArgument or NotATerminal or NotSupportedOnMac)
+                isFull = false;
+            else if (error != Interrupted)
+                return error;
+        }
+
+        return 0;
+    }
+
+    [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(int descriptor, int command);
+
+    [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
+    private static partial int Fsync(int descriptor);
+
+    [LibraryImport(Library, EntryPoint = "close", SetLastError = true)]
+    private static partial int Close(int descriptor);
+
+    [LibraryImport(Library, EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Link(string source, string target);
+}
