@@ -1,27 +1,58 @@
-using System.Net.Sockets;
-using AkkaKv.Network.Tls;
+using System.Net;
+using AkkaKv.Network.Io;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Network;
 
-/// <summary>An outgoing connection that has just been made.</summary>
-/// <param name="Socket">The socket.</param>
-/// <param name="Tls">TLS over it; null: none.</param>
-public sealed record ConnectedSocket(Socket Socket, TlsSession? Tls) : IDisposable
+/// <summary>One end of a connection, accepted or outgoing. A <see cref="TcpConnection"/> takes it over; otherwise it must be disposed. No member throws because the peer has gone.</summary>
+public abstract class ConnectedSocket : IDisposable
 {
-    /// <summary>Whether .NET watches the socket, as it does from the first asynchronous operation on. One that has connected without any is served by the threads of accepted sockets.</summary>
-    public bool IsWatched { get; init; } = true;
+    /// <summary>Stands for the address of a Unix socket, or of a connection that has ended already.</summary>
+    protected static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
 
-    /// <summary>What is said over it, as a stream; for who does not use a <see cref="TcpConnection"/>. The socket stays this object's.</summary>
-    public Stream OpenStream() => Tls?.Stream ?? (Stream)new NetworkStream(Socket, ownsSocket: false);
+    /// <summary>The peer's address.</summary>
+    public abstract IPEndPoint RemoteEndPoint { get; }
 
-    /// <summary>Closes it when <paramref name="cancel"/> is cancelled: a read of its stream ends in no other way with TLS. Until the result is disposed.</summary>
-    public CancellationTokenRegistration CloseOn(CancellationToken cancel) =>
-        cancel.UnsafeRegister(static connected => ((ConnectedSocket)connected!).Dispose(), this);
+    /// <summary>Our address.</summary>
+    public abstract IPEndPoint LocalEndPoint { get; }
+
+    /// <summary>Whether it is a Unix socket, which has no addresses.</summary>
+    public abstract bool IsUnix { get; }
+
+    /// <summary>Whether it uses TLS.</summary>
+    public abstract bool IsEncrypted { get; }
+
+    /// <summary>The system's descriptor or handle, for display only.</summary>
+    internal abstract long Number { get; }
+
+    /// <summary>Whether bytes have arrived that were not received yet.</summary>
+    internal abstract bool HasInput { get; }
+
+    /// <summary>Where a busy connection continues after it has let others run.</summary>
+    internal abstract IWorkers Workers { get; }
+
+    /// <summary>Has the system probe a peer that has been silent for this many seconds; 0: never.</summary>
+    public abstract void SetKeepalive(int seconds);
+
+    /// <summary>Sends a short reply without waiting, and closes. With TLS it only closes, because there was no handshake yet.</summary>
+    public abstract void Refuse(ReadOnlySpan<byte> reply);
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        Tls?.Dispose();
-        Socket.Dispose();
+        Close();
+        GC.SuppressFinalize(this);
     }
+
+    /// <summary>Creates what moves the bytes. Called once at most.</summary>
+    internal abstract SocketIo CreateIo(ISocketIoOwner owner);
+
+    /// <summary>Holds back further output, so that it arrives together with the end of the stream.</summary>
+    internal abstract void HoldOutputUntilClosed();
+
+    /// <summary>Ends both directions; the peer still receives what was sent.</summary>
+    internal abstract void Shutdown();
+
+    /// <summary>Releases the socket. May be called more than once.</summary>
+    protected abstract void Close();
 }

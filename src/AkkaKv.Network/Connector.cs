@@ -28,26 +28,18 @@ public static class Connector
     /// <exception cref="ConnectException">The name cannot be looked up, or no address of it answers in time.</exception>
     /// <exception cref="AuthenticationException">The host is not trusted.</exception>
     /// <exception cref="IOException">The host broke the handshake off.</exception>
-    public static async Task<ConnectedSocket> ConnectAsync(string host, int port, TlsContext? tls = null, IPAddress? source = null)
+    public static async Task<SystemSocket> ConnectAsync(string host, int port, TlsContext? tls = null, IPAddress? source = null)
     {
         var socket = await ConnectAsync(host, port, CancellationToken.None, source).ConfigureAwait(false);
-        if (tls is null)
-            return new ConnectedSocket(socket, null);
-        using var deadline = new CancellationTokenSource(HandshakeTimeout);
-        try
-        {
-            return new ConnectedSocket(socket, await TlsSession.ConnectAsync(socket, host, tls, deadline.Token).ConfigureAwait(false));
-        }
-        catch (OperationCanceledException)
-        {
-            socket.Dispose();
-            throw new ConnectException(SocketError.TimedOut, $"{Shown(host, port)} has not ended the handshake of TLS within {HandshakeTimeout.TotalSeconds:0} s");
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        return await SecureAsync(socket, host, port, tls, HandshakeTimeout).ConfigureAwait(false);
+    }
+
+    /// <summary>With the caller's limit, which holds for lookup and connecting together, and again for the handshake.</summary>
+    internal static async Task<SystemSocket> ConnectAsync(string host, int port, TlsContext? tls, IPAddress? source, TimeSpan timeout)
+    {
+        using var deadline = new CancellationTokenSource(timeout);
+        var socket = await ConnectAsync(host, port, deadline.Token, source).ConfigureAwait(false);
+        return await SecureAsync(socket, host, port, tls, timeout).ConfigureAwait(false);
     }
 
     /// <summary>Without TLS. A caller's own bound holds for the look-up and all addresses together, and in the place of <see cref="Timeout"/>.</summary>
@@ -95,6 +87,27 @@ public static class Connector
         }
 
         throw worst!;
+    }
+
+    private static async Task<SystemSocket> SecureAsync(Socket socket, string host, int port, TlsContext? tls, TimeSpan timeout)
+    {
+        if (tls is null)
+            return SystemSocket.Outgoing(socket, null);
+        using var deadline = new CancellationTokenSource(timeout);
+        try
+        {
+            return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, host, tls, deadline.Token).ConfigureAwait(false));
+        }
+        catch (OperationCanceledException)
+        {
+            socket.Dispose();
+            throw new ConnectException(SocketError.TimedOut, $"{Shown(host, port)} has not ended the handshake of TLS within {timeout.TotalSeconds:0} s");
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     /// <summary>The attempt that ends first; null if none does before the next address is to be tried.</summary>

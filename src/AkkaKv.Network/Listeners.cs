@@ -5,7 +5,7 @@ using AkkaKv.Network.Tls;
 namespace AkkaKv.Network;
 
 /// <summary>The ports of one role: the plain one, the one with TLS, or both.</summary>
-public sealed class Listeners : IDisposable
+internal sealed class Listeners : IListener
 {
     private readonly List<TcpAcceptor> _acceptors = [];
 

@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Net;
-using System.Net.Sockets;
 using System.Numerics;
 using AkkaKv.Network.Io;
-using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
@@ -33,12 +31,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>So much is received elsewhere at a time; it counts as a quarter of those receives.</summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
-    private static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
-
-    private const int LinuxTcpLevel = 6;
-    private const int LinuxTcpCork = 3;
-
-    private readonly Socket _socket;
+    private readonly ConnectedSocket _socket;
     private readonly TrafficCounters _traffic;
     private readonly SocketIo _io;
     private readonly Lock _sendLock = new();
@@ -57,29 +50,19 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Takes over a connected socket; nothing is received before <see cref="StartReceiving"/>.</summary>
     /// <param name="socket">The socket.</param>
     /// <param name="traffic">What passes is counted here.</param>
-    /// <param name="isOutgoing">Whether the socket has connected itself: then .NET watches it already, and a second watch would only cost.</param>
-    /// <param name="tls">TLS over the socket; null: bytes go as they are.</param>
-    protected TcpConnection(Socket socket, TrafficCounters traffic, bool isOutgoing = false, TlsSession? tls = null)
+    protected TcpConnection(ConnectedSocket socket, TrafficCounters traffic)
     {
         _socket = socket;
         _traffic = traffic;
         _held = new HeldMemory(traffic);
-        SocketOptions.SetNoDelay(socket);
-        SocketNumber = socket.SafeHandle.DangerousGetHandle();
-        RemoteEndPoint = AddressOf(socket, static s => s.RemoteEndPoint);
-        LocalEndPoint = AddressOf(socket, static s => s.LocalEndPoint);
-        _io = tls is not null ? new TlsIo(tls, this)
-            : SocketIo.Over(socket, this, isOutgoing);
-    }
-
-    /// <summary>Takes over a socket that has connected itself, with TLS or without.</summary>
-    protected TcpConnection(ConnectedSocket connected, TrafficCounters traffic)
-        : this(connected.Socket, traffic, isOutgoing: connected.IsWatched, connected.Tls)
-    {
+        SocketNumber = socket.Number;
+        RemoteEndPoint = socket.RemoteEndPoint;
+        LocalEndPoint = socket.LocalEndPoint;
+        _io = socket.CreateIo(this);
     }
 
     /// <summary>Whether it is one of a Unix socket, and has no addresses.</summary>
-    public bool IsUnix => _socket.AddressFamily == AddressFamily.Unix;
+    public bool IsUnix => _socket.IsUnix;
 
     /// <summary>The peer's address.</summary>
     public IPEndPoint RemoteEndPoint { get; }
@@ -160,19 +143,6 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         ReceiveLoop();
     }
 
-    /// <summary>One of a socket's addresses, or none if the peer has gone already: the first receive will tell.</summary>
-    private static IPEndPoint AddressOf(Socket socket, Func<Socket, EndPoint?> address)
-    {
-        try
-        {
-            return address(socket) as IPEndPoint ?? Nowhere;
-        }
-        catch (SocketException)
-        {
-            return Nowhere;
-        }
-    }
-
     void ISocketIoOwner.OnReceived(int result)
     {
         _elsewherePin.Dispose();
@@ -239,35 +209,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>
     /// What is sent from here on arrives together with the end of the connection, which is to follow: clients look for that before they send their next request, and would lose one that is on its way.
     /// </summary>
-    protected void HoldForEnd()
-    {
-        if (!OperatingSystem.IsLinux() || IsUnix)
-            return;
-        try
-        {
-            _socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpCork, BitConverter.GetBytes(1));
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // It has ended already.
-        }
-    }
+    protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
 
     /// <summary>Whether something has arrived that was not taken by <see cref="OnInput"/> yet. Only while nothing is received.</summary>
-    protected bool HasUnreadInput
-    {
-        get
-        {
-            try
-            {
-                return InputEnd > InputStart || _socket.Available > 0;
-            }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
-            {
-                return false;
-            }
-        }
-    }
+    protected bool HasUnreadInput => InputEnd > InputStart || _socket.HasInput;
 
     /// <summary>Closes at once; what is queued is dropped. Safe from any thread, any number of times.</summary>
     public void Close()
@@ -282,14 +227,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
         if (maySend)
             _io.SayGoodbye();
-        try
-        {
-            _socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (SocketException)
-        {
-            // The peer was faster.
-        }
+        _socket.Shutdown();
         _io.Stop();
         _socket.Dispose();
         lock (_sendLock)
@@ -380,7 +318,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             if (_receivesInARow >= ReceivesBeforeYield)
             {
                 _receivesInARow = 0;
-                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                _socket.Workers.Run(this);
                 return;
             }
         }

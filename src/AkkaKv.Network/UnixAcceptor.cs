@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace AkkaKv.Network;
@@ -5,7 +6,7 @@ namespace AkkaKv.Network;
 /// <summary>
 /// Listens on a Unix socket, a file by which programs of the same machine connect, and hands each accepted socket on. The handler runs on the accepting thread and must be quick.
 /// </summary>
-public sealed class UnixAcceptor : IDisposable
+internal sealed class UnixAcceptor : IListener
 {
     private readonly Socket _listener;
     private readonly Action<Socket> _accepted;
@@ -42,7 +43,10 @@ public sealed class UnixAcceptor : IDisposable
         }
     }
 
-    /// <summary>Begins to accept.</summary>
+    /// <inheritdoc/>
+    public IReadOnlyList<IPEndPoint> EndPoints => [];
+
+    /// <inheritdoc/>
     public void Start() => _ = AcceptLoop.RunAsync(_listener, _accepted);
 
     /// <summary>Ends listening, and removes the file.</summary>

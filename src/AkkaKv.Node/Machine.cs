@@ -1,3 +1,4 @@
+using AkkaKv.Network;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Node;
@@ -9,6 +10,7 @@ public sealed record Machine
     public static Machine Real { get; } = new()
     {
         Clock = SystemClock.Instance,
+        Network = SystemNetwork.Instance,
         Random = SystemRandom.Instance,
         Workers = SystemWorkers.Instance,
         Disk = SystemDisk.Instance,
@@ -16,6 +18,9 @@ public sealed record Machine
 
     /// <summary>The time.</summary>
     public required IClock Clock { get; init; }
+
+    /// <summary>Sockets and host names.</summary>
+    public required INetwork Network { get; init; }
 
     /// <summary>Random numbers.</summary>
     public required IRandomSource Random { get; init; }

@@ -56,7 +56,7 @@ internal sealed class MigrationTransfer
     private async Task<MigrationFailure> TransferAsync()
     {
         using var timeout = new CancellationTokenSource();
-        ConnectedSocket connected;
+        SystemSocket connected;
         try
         {
             connected = await ConnectAsync(timeout).ConfigureAwait(false);
@@ -81,17 +81,17 @@ internal sealed class MigrationTransfer
         }
     }
 
-    private async Task<ConnectedSocket> ConnectAsync(CancellationTokenSource timeout)
+    private async Task<SystemSocket> ConnectAsync(CancellationTokenSource timeout)
     {
         var (host, port) = (_migration.Target.Host, _migration.Target.Port);
         timeout.CancelAfter(Timeout);
         var socket = await Connector.ConnectAsync(host, port, timeout.Token).ConfigureAwait(false);
         if (_tls is null)
-            return new ConnectedSocket(socket, null);
+            return SystemSocket.Outgoing(socket, null);
         try
         {
             timeout.CancelAfter(Timeout);
-            return new ConnectedSocket(socket, await TlsSession.ConnectAsync(socket, host, _tls, timeout.Token).ConfigureAwait(false));
+            return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, host, _tls, timeout.Token).ConfigureAwait(false));
         }
         catch
         {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
 using AkkaKv.Actors.DataNode;
@@ -12,7 +11,6 @@ using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Gateway;
@@ -64,15 +62,14 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
     /// <summary>1 while a batch waits to be executed: whoever sets it to 0 executes it.</summary>
     private int _hasBatch;
 
-    /// <summary>Takes over an accepted socket, of the TLS port if there are certificates for it; see <see cref="Open"/>.</summary>
+    /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
     public ClientConnection(
-        Socket socket,
-        TlsContext? tls,
+        ConnectedSocket socket,
         IActorRef keyspace,
         TrafficCounters traffic,
         BusyDesk desk,
         Action<ClientConnection> closed)
-        : base(socket, traffic, tls: tls is null ? null : TlsSession.Accept(socket, tls))
+        : base(socket, traffic)
     {
         _desk = desk;
         _keyspace = keyspace;

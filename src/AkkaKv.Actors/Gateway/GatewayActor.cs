@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
@@ -37,8 +36,8 @@ public sealed class GatewayActor : HandlerActor
     private readonly TlsContext _tls;
     private readonly HashSet<TcpConnection> _connections = [];
     private readonly string? _unixAddress;
-    private Listeners? _listeners;
-    private UnixAcceptor? _unix;
+    private IListener? _listeners;
+    private IListener? _unix;
 
     /// <summary>Creates a gateway that opens its ports when it is told to <see cref="Listen"/>.</summary>
     /// <param name="settings">Where it listens.</param>
@@ -57,7 +56,7 @@ public sealed class GatewayActor : HandlerActor
         _keyspace = keyspace;
         _unixAddress = settings.UnixSocket is { } unix ? unix.Path + ":0" : null;
         Receive<Listen>(_ => OnListen());
-        Receive<Accepted>(OnAccepted);
+        Receive<Accepted>(accepted => OnAccepted(accepted.Socket));
         Receive<Closed>(closed => _connections.Remove(closed.Connection));
     }
 
@@ -78,11 +77,12 @@ public sealed class GatewayActor : HandlerActor
         try
         {
             var self = Self;
-            void Accept(Socket socket, TlsContext? tls) => self.Tell(new Accepted(socket, tls), ActorRefs.NoSender);
+            var network = Context.GetMachine().Network;
+            void Accept(ConnectedSocket socket) => self.Tell(new Accepted(socket), ActorRefs.NoSender);
             if (_settings.HasTcpPort)
-                _listeners = Listeners.Open(_settings.Host, _settings.Port, _settings.TlsPort, _settings.Backlog, _tls, Accept);
+                _listeners = network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, _settings.Backlog, _tls, Accept);
             if (_settings.UnixSocket is { } unix)
-                _unix = new UnixAcceptor(unix.Path, unix.Permissions, _settings.Backlog, socket => Accept(socket, null));
+                _unix = network.ListenUnix(unix.Path, unix.Permissions, _settings.Backlog, Accept);
         }
         catch (Exception e) when (e is PortException or UnixSocketException)
         {
@@ -105,68 +105,45 @@ public sealed class GatewayActor : HandlerActor
         _unix?.Dispose();
     }
 
-    private void OnAccepted(Accepted accepted)
+    private void OnAccepted(ConnectedSocket socket)
     {
         if (_connections.Count >= _inForce.MaxClients)
         {
-            Refuse(accepted, "-ERR max number of clients reached\r\n"u8);
+            socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
         }
-        ClientConnection connection;
-        try
+        socket.SetKeepalive(_inForce.TcpKeepaliveSeconds);
+        if (IsRefusedByProtectedMode(socket))
         {
-            SocketOptions.SetKeepalive(accepted.Socket, _inForce.TcpKeepaliveSeconds);
-            var self = Self;
-            if (IsRefusedByProtectedMode(accepted.Socket))
-            {
-                RefuseByProtectedMode(accepted);
-                return;
-            }
-            connection = new ClientConnection(
-                accepted.Socket, accepted.Tls, _keyspace, _traffic, _desk, closed => self.Tell(new Closed(closed), ActorRefs.NoSender))
-            {
-                UnixAddress = accepted.Socket.AddressFamily == AddressFamily.Unix ? _unixAddress : null,
-            };
-        }
-        catch (SocketException)
-        {
-            // The client has gone while it waited to be accepted.
-            accepted.Socket.Dispose();
+            RefuseByProtectedMode(socket);
             return;
         }
+        var self = Self;
+        var connection = new ClientConnection(socket, _keyspace, _traffic, _desk, closed => self.Tell(new Closed(closed), ActorRefs.NoSender))
+        {
+            UnixAddress = socket.IsUnix ? _unixAddress : null,
+        };
         _connections.Add(connection);
         connection.Open();
     }
 
-    private bool IsRefusedByProtectedMode(Socket socket) =>
-        _inForce.ProtectedMode && _inForce.IsOpenToAnybody()
-        && socket.RemoteEndPoint is IPEndPoint client && ProtectedMode.Refuses(_settings.Host, client.Address);
+    private bool IsRefusedByProtectedMode(ConnectedSocket socket) =>
+        _inForce.ProtectedMode && _inForce.IsOpenToAnybody() && !socket.IsUnix && ProtectedMode.Refuses(_settings.Host, socket.RemoteEndPoint.Address);
 
-    private void RefuseByProtectedMode(Accepted accepted)
+    private void RefuseByProtectedMode(ConnectedSocket socket)
     {
-        if (accepted.Tls is not { } tls)
+        if (!socket.IsEncrypted)
         {
-            Refuse(accepted, ProtectedMode.Refusal);
+            socket.Refuse(ProtectedMode.Refusal);
             return;
         }
         var self = Self;
-        var client = new RefusedClient(accepted.Socket, tls, _traffic, closed => self.Tell(new Closed(closed), ActorRefs.NoSender));
+        var client = new RefusedClient(socket, _traffic, closed => self.Tell(new Closed(closed), ActorRefs.NoSender));
         _connections.Add(client);
         client.Refuse(ProtectedMode.Refusal);
     }
 
-    /// <summary>A client of the TLS port could not read it: before the handshake nothing can be said.</summary>
-    private static void Refuse(Accepted accepted, ReadOnlySpan<byte> reply)
-    {
-        var socket = accepted.Socket;
-        // The client may have gone; then there is nobody to tell.
-        socket.Blocking = false;
-        if (accepted.Tls is null)
-            socket.Send(reply, SocketFlags.None, out _);
-        socket.Dispose();
-    }
-
-    private sealed record Accepted(Socket Socket, TlsContext? Tls);
+    private sealed record Accepted(ConnectedSocket Socket);
 
     private sealed record Closed(TcpConnection Connection);
 }

@@ -1,6 +1,4 @@
-using System.Net.Sockets;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Gateway;
@@ -11,8 +9,8 @@ internal sealed class RefusedClient : TcpConnection
     private readonly Action<RefusedClient> _closed;
 
     /// <summary>Takes over an accepted socket.</summary>
-    public RefusedClient(Socket socket, TlsContext tls, TrafficCounters traffic, Action<RefusedClient> closed)
-        : base(socket, traffic, tls: TlsSession.Accept(socket, tls)) => _closed = closed;
+    public RefusedClient(ConnectedSocket socket, TrafficCounters traffic, Action<RefusedClient> closed)
+        : base(socket, traffic) => _closed = closed;
 
     /// <summary>Sends the reply and ends the connection.</summary>
     public void Refuse(ReadOnlySpan<byte> reply)

@@ -10,14 +10,14 @@ namespace AkkaKv.Actors.Remoting;
 /// <summary>A small RESP client for probes, for listening to sentinels, and for a word between nodes: one request at a time.</summary>
 public sealed class RespClient : IDisposable
 {
-    private readonly ConnectedSocket _socket;
+    private readonly SystemSocket _socket;
     private readonly Stream _stream;
     private readonly ReplyReader _reader = new();
     private byte[] _buffer = new byte[4096];
     private int _start;
     private int _end;
 
-    private RespClient(ConnectedSocket socket)
+    private RespClient(SystemSocket socket)
     {
         _socket = socket;
         _stream = socket.OpenStream();
@@ -30,7 +30,7 @@ public sealed class RespClient : IDisposable
     {
         try
         {
-            Task<ConnectedSocket> connecting = Connector.ConnectAsync(address.Host, address.Port, tls);
+            Task<SystemSocket> connecting = Connector.ConnectAsync(address.Host, address.Port, tls);
             return new RespClient(await connecting.WaitAsync(cancel).ConfigureAwait(false));
         }
         catch (AuthenticationException e)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
@@ -41,7 +40,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private readonly TlsContext? _linkTls;
     private readonly MasterChoice _choice = new();
     private readonly bool _hasShards;
-    private Listeners? _listeners;
+    private IListener? _listeners;
     private MasterAddress? _master;
     private ClusterView _shards = ClusterView.Unknown;
 
@@ -55,7 +54,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         _settings = settings;
         _tls = tls;
         _linkTls = settings.TlsLinks ? tls : null;
-        _shared = hasShards ? new SharedConnections(_linkTls, _traffic, NeedSharedTicks) : null;
+        _shared = hasShards ? new SharedConnections(Context.GetMachine().Network, _linkTls, _traffic, NeedSharedTicks) : null;
         _limits = RouterLimits.Default with { ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds, ParkBytesMax = settings.ParkBytes };
         Receive<MasterChanged>(OnMasterChanged);
         Receive<ClusterView>(OnShards);
@@ -95,7 +94,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     {
         try
         {
-            _listeners = Listeners.Open(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
+            _listeners = Context.GetMachine().Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
         }
         catch (PortException e)
         {
@@ -109,19 +108,16 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     }
 
     // Runs on the accepting thread; everything it touches is made for that.
-    private void Accept(Socket socket, TlsContext? tls)
+    private void Accept(ConnectedSocket socket)
     {
         if (_clients.Count >= _settings.MaxClients)
         {
-            socket.Blocking = false;
-            if (tls is null)
-                socket.Send("-ERR max number of clients reached\r\n"u8, SocketFlags.None, out _);
-            socket.Dispose();
+            socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
         }
         IRoutedClient client = _hasShards
-            ? new ShardedClient(socket, tls, _linkTls, _limits, _traffic, () => Volatile.Read(ref _shards), Forget, _shared, NeedTicks)
-            : new RouterClient(socket, tls, _linkTls, _limits, _traffic, () => Volatile.Read(ref _master), Forget, NeedTicks);
+            ? new ShardedClient(socket, _linkTls, _limits, _traffic, () => Volatile.Read(ref _shards), Forget, _shared, NeedTicks)
+            : new RouterClient(socket, _linkTls, _limits, _traffic, () => Volatile.Read(ref _master), Forget, NeedTicks);
         _clients[client] = true;
         client.StartReceiving();
     }

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
@@ -32,7 +31,6 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
 
     /// <summary>Takes over a client's socket.</summary>
     /// <param name="socket">The accepted socket.</param>
-    /// <param name="tls">The certificates, if it is the TLS port's; else null.</param>
     /// <param name="upstreamTls">The certificates for the link to the master; null: without TLS.</param>
     /// <param name="limits">Bounds on what is parked.</param>
     /// <param name="traffic">Counts the bytes of both sides.</param>
@@ -40,15 +38,14 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
     /// <param name="closed">Called once when the client is gone.</param>
     /// <param name="needsTicks">Called, from any thread, when <see cref="Tick"/> has to be called from now on.</param>
     public RouterClient(
-        Socket socket,
-        TlsContext? tls,
+        ConnectedSocket socket,
         TlsContext? upstreamTls,
         RouterLimits limits,
         TrafficCounters traffic,
         Func<MasterAddress?> master,
         Action<IRoutedClient> closed,
         Action needsTicks)
-        : base(socket, traffic, tls: tls is null ? null : TlsSession.Accept(socket, tls))
+        : base(socket, traffic)
     {
         _upstreamTls = upstreamTls;
         _traffic = traffic;

@@ -85,7 +85,7 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     }
 
     /// <summary>One connection: HELLO 3 makes events arrive as push types, so questions can be asked on the same connection.</summary>
-    private sealed class Conversation(ConnectedSocket socket, string masterName, Action<MasterChanged> heard) : IDisposable
+    private sealed class Conversation(SystemSocket socket, string masterName, Action<MasterChanged> heard) : IDisposable
     {
         private readonly Stream _stream = socket.OpenStream();
         private readonly ReplyReader _reader = new();

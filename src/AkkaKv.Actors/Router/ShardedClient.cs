@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using AkkaKv.Network;
 using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
@@ -36,7 +35,6 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
 
     /// <summary>Takes over a client's socket.</summary>
     /// <param name="socket">The accepted socket.</param>
-    /// <param name="tls">The certificates, if it is the TLS port's; else null.</param>
     /// <param name="upstreamTls">The certificates for the links to the masters; null: without TLS.</param>
     /// <param name="limits">Bounds on what is parked.</param>
     /// <param name="traffic">Counts the bytes of all sides.</param>
@@ -45,8 +43,8 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
     /// <param name="shared">The connections that clients share; null: none do.</param>
     /// <param name="needsTicks">Called, from any thread, when <see cref="Tick"/> has to be called from now on.</param>
     public ShardedClient(
-        Socket socket, TlsContext? tls, TlsContext? upstreamTls, RouterLimits limits, TrafficCounters traffic, Func<ClusterView> view, Action<IRoutedClient> closed, SharedConnections? shared, Action needsTicks)
-        : base(socket, traffic, tls: tls is null ? null : TlsSession.Accept(socket, tls))
+        ConnectedSocket socket, TlsContext? upstreamTls, RouterLimits limits, TrafficCounters traffic, Func<ClusterView> view, Action<IRoutedClient> closed, SharedConnections? shared, Action needsTicks)
+        : base(socket, traffic)
     {
         (_upstreamTls, _traffic, _view, _closed, _shared, _needsTicks) = (upstreamTls, traffic, view, closed, shared, needsTicks);
         _flush = Flush;

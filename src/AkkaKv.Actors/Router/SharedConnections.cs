@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Routing;
@@ -8,10 +7,11 @@ using AkkaKv.Routing.Sharing;
 namespace AkkaKv.Actors.Router;
 
 /// <summary>The connections that clients of a router share: some to each master that they have talked to, for each <see cref="SharedIdentity"/> that they have there. Called from any thread.</summary>
+/// <param name="network">Connects to the masters.</param>
 /// <param name="tls">The certificates for links to the masters; null: without TLS.</param>
 /// <param name="traffic">Counts the bytes.</param>
 /// <param name="needsTicks">Called when <see cref="Tick"/> has to be called from now on.</param>
-internal sealed class SharedConnections(TlsContext? tls, TrafficCounters traffic, Action needsTicks)
+internal sealed class SharedConnections(INetwork network, TlsContext? tls, TrafficCounters traffic, Action needsTicks)
 {
     /// <summary>How long a master that did not take one is not asked again, milliseconds.</summary>
     private const long PauseMs = 1_000;
@@ -104,47 +104,15 @@ internal sealed class SharedConnections(TlsContext? tls, TrafficCounters traffic
     private void Connect(Entry entry, MasterAddress master, SharedIdentity identity, IPEndPoint endPoint)
     {
         (entry.IsConnecting, entry.BegunAt) = (true, Environment.TickCount64);
-        ThreadPool.UnsafeQueueUserWorkItem(
-            _ =>
-            {
-                var connection = tls is null ? TryConnect(identity, endPoint) : TryConnect(master, identity, tls);
-                lock (_gate)
-                    (entry.IsConnecting, entry.Connection) = (false, connection);
-                connection?.StartReceiving();
-            },
-            null);
-    }
-
-    /// <summary>
-    /// Waits for the connection on this thread: then .NET does not watch the socket beside the threads that serve it. The client's own connection was answered there, so this one is, or its host is gone.
-    /// </summary>
-    private SharedConnection? TryConnect(SharedIdentity identity, IPEndPoint endPoint)
-    {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var deadline = new Timer(static late => ((Socket)late!).Dispose(), socket, Connector.Timeout, System.Threading.Timeout.InfiniteTimeSpan);
-        try
+        // The client's own connection was answered at this address, so this one is too, unless the host is gone. TLS needs the name, to check the certificate.
+        var request = tls is null ? new ConnectRequest(endPoint.Address.ToString(), endPoint.Port) { SharesAcceptedThreads = true } : new ConnectRequest(master.Host, master.Port, tls);
+        network.Connect(request, result =>
         {
-            socket.Connect(endPoint);
-            return new SharedConnection(new ConnectedSocket(socket, null) { IsWatched = false }, traffic, RouterClient.NewId(), identity, needsTicks);
-        }
-        catch (Exception e) when (Connector.IsFailure(e) || e is ObjectDisposedException)
-        {
-            socket.Dispose();
-            return null;
-        }
-    }
-
-    private SharedConnection? TryConnect(MasterAddress master, SharedIdentity identity, TlsContext tls)
-    {
-        try
-        {
-            var connected = Connector.ConnectAsync(master.Host, master.Port, tls).GetAwaiter().GetResult();
-            return new SharedConnection(connected, traffic, RouterClient.NewId(), identity, needsTicks);
-        }
-        catch (Exception e) when (Connector.IsFailure(e))
-        {
-            return null;
-        }
+            var connection = result.IsConnected ? new SharedConnection(result.Socket, traffic, RouterClient.NewId(), identity, needsTicks) : null;
+            lock (_gate)
+                (entry.IsConnecting, entry.Connection) = (false, connection);
+            connection?.StartReceiving();
+        });
     }
 
     private sealed class Entry

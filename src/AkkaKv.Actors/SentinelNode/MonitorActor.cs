@@ -229,8 +229,8 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         {
             var host = open.Address.Host;
             var socket = await Connector.ConnectAsync(host, open.Address.Port, tls).ConfigureAwait(false);
-            var reached = !IPAddress.TryParse(host, out _) && socket.Socket.RemoteEndPoint is IPEndPoint remote ? new HostReached(host, remote.Address.ToString()) : null;
-            var local = socket.Socket.LocalEndPoint is IPEndPoint own ? own.Address.ToString() : "";
+            var reached = !IPAddress.TryParse(host, out _) ? new HostReached(host, socket.RemoteEndPoint.Address.ToString()) : null;
+            var local = socket.LocalEndPoint.Address.ToString();
             return new ConnectEnded(open.Link, socket, LinkFailure.Unreachable, reached, local);
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
@@ -50,7 +49,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private SentinelIdentity _identity;
     private ClusterRemembered _cluster;
     private readonly TlsContext _tls;
-    private Listeners? _listeners;
+    private IListener? _listeners;
     private long _tiltSinceMs = -1;
     private bool _isWriteScheduled;
 
@@ -205,7 +204,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         {
             var self = Self;
             var sentinel = _settings.Sentinel;
-            _listeners = Listeners.Open(sentinel.Host, sentinel.Port, sentinel.TlsPort, 511, _tls, (socket, tls) => self.Tell(new Accepted(socket, tls), ActorRefs.NoSender));
+            _listeners = Context.GetMachine().Network.Listen(sentinel.Host, sentinel.Port, sentinel.TlsPort, 511, _tls, socket => self.Tell(new Accepted(socket), ActorRefs.NoSender));
         }
         catch (PortException problem)
         {
@@ -479,17 +478,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private void OnAccepted(Accepted accepted)
     {
-        SentinelClientConnection connection;
-        try
-        {
-            connection = new SentinelClientConnection(accepted.Socket, accepted.Tls, _traffic, Self);
-        }
-        catch (SocketException)
-        {
-            // The client has gone while it waited to be accepted.
-            accepted.Socket.Dispose();
-            return;
-        }
+        var connection = new SentinelClientConnection(accepted.Socket, _traffic, Self);
         _clients.Add(connection);
     }
 
@@ -553,7 +542,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private static MasterChanged ToNode(AnnounceMaster master) =>
         new(master.MasterName, master.Address.Host, master.Address.Port, master.ConfigEpoch);
 
-    private sealed record Accepted(Socket Socket, TlsContext? Tls);
+    private sealed record Accepted(ConnectedSocket Socket);
 
     private sealed class SlotsDue
     {

@@ -1,7 +1,5 @@
-using System.Net.Sockets;
 using Akka.Actor;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -23,8 +21,8 @@ internal sealed class SentinelClientConnection : TcpConnection
     private readonly RequestParser _parser = new() { BulkLengthMax = ArgumentLengthMax };
     private readonly RequestBatch _batch = new();
 
-    public SentinelClientConnection(Socket socket, TlsContext? tls, TrafficCounters traffic, IActorRef sentinel)
-        : base(socket, traffic, tls: tls is null ? null : TlsSession.Accept(socket, tls)) => _sentinel = sentinel;
+    public SentinelClientConnection(ConnectedSocket socket, TrafficCounters traffic, IActorRef sentinel)
+        : base(socket, traffic) => _sentinel = sentinel;
 
     /// <summary>Reads on: everything told before is answered.</summary>
     public void ReadOn() => ContinueReceiving();

@@ -27,7 +27,7 @@ public sealed class ConnectorTests
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
         listener.Start();
         using var connected = await Connector.ConnectAsync("localhost", listener.LocalEndPoint.Port).WaitAsync(Patience);
-        Assert.NotNull(connected.Socket.RemoteEndPoint);
+        Assert.Equal(listener.LocalEndPoint, connected.RemoteEndPoint);
     }
 
     [Fact]

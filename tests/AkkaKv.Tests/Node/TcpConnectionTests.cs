@@ -340,7 +340,7 @@ public sealed class TcpConnectionTests
         private static async Task<ConnectedSocket> SecureAsync(Socket socket)
         {
             using var deadline = new CancellationTokenSource(Deadline);
-            return new ConnectedSocket(socket, await TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token));
+            return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token));
         }
 
         private static Pair Start(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic)
@@ -354,7 +354,7 @@ public sealed class TcpConnectionTests
     private sealed class EchoConnection : TcpConnection
     {
         public EchoConnection(Socket socket, TrafficCounters traffic, bool isOutgoing, TlsContext? tls)
-            : base(socket, traffic, isOutgoing, tls is null ? null : TlsSession.Accept(socket, tls))
+            : base(isOutgoing ? SystemSocket.Outgoing(socket, null) : SystemSocket.Accepted(socket, tls), traffic)
         {
         }
 

@@ -1,0 +1,22 @@
+using System.Net;
+using AkkaKv.Network.Tls;
+
+namespace AkkaKv.Network;
+
+/// <summary>Where and how <see cref="INetwork.Connect"/> connects.</summary>
+/// <param name="Host">A name or an address; all addresses of a name are tried.</param>
+/// <param name="Port">The port.</param>
+/// <param name="Tls">The certificates; null: without TLS.</param>
+public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = null)
+{
+    /// <summary>The address to connect from, if this machine has it; null: the system chooses.</summary>
+    public IPAddress? Source { get; init; }
+
+    /// <summary>The limit for lookup and connecting together, and again for the TLS handshake; null: the limits of <see cref="Connector"/>.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>
+    /// Asks that the threads of accepted sockets serve this one too, which is faster, but blocks a thread while connecting. It has an effect only for an address, without TLS or other options.
+    /// </summary>
+    public bool SharesAcceptedThreads { get; init; }
+}

@@ -1,0 +1,41 @@
+using AkkaKv.Network.Tls;
+
+namespace AkkaKv.Network;
+
+/// <summary>A machine's network. Safe from any thread. Callbacks run on threads of the network, never inside the call that they answer, and must be quick.</summary>
+public interface INetwork
+{
+    /// <summary>Connects, and reports the result exactly once. The receiver owns the socket, so it must dispose one that it no longer wants.</summary>
+    void Connect(ConnectRequest request, Action<ConnectResult> done);
+
+    /// <summary>Opens the ports of one role: the plain one, the one with TLS, or both.</summary>
+    /// <param name="hosts">The addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</param>
+    /// <param name="port">The plain port; 0: none if there is a TLS port, else the system chooses.</param>
+    /// <param name="tlsPort">The port with TLS; 0: none.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
+    /// <param name="tls">The certificates of the TLS port.</param>
+    /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
+    /// <exception cref="PortException">A port cannot be opened; then none is.</exception>
+    IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted);
+
+    /// <summary>Opens a Unix socket.</summary>
+    /// <param name="path">Its file.</param>
+    /// <param name="permissions">The file's permissions; none: those of any new file.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
+    /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
+    /// <exception cref="UnixSocketException">The file cannot be created, or another program listens there.</exception>
+    IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted);
+
+    /// <summary>Finds out whether two names or addresses have an address in common.</summary>
+    /// <param name="a">One host.</param>
+    /// <param name="b">The other host.</param>
+    /// <param name="retryFor">How long a failed lookup is repeated before the answer is no.</param>
+    /// <param name="done">Receives the answer.</param>
+    void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done);
+
+    /// <summary>Finds out whether a name or address leads only to this machine. The answer is no if the lookup fails.</summary>
+    void IsOwnHost(string host, Action<bool> done);
+
+    /// <summary>Whether a name has an address. Blocks until the name server answers.</summary>
+    bool CanResolve(string host);
+}

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using AkkaKv.Network.Tls;
+
+namespace AkkaKv.Network;
+
+/// <summary>The sockets and the name service of the operating system.</summary>
+public sealed class SystemNetwork : INetwork
+{
+    private SystemNetwork()
+    {
+    }
+
+    /// <summary>The only one.</summary>
+    public static SystemNetwork Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public void Connect(ConnectRequest request, Action<ConnectResult> done) => Report(() => ConnectAsync(request), done);
+
+    /// <inheritdoc/>
+    public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+        Listeners.Open(hosts, port, tlsPort, backlog, tls, (socket, portTls) => accepted(SystemSocket.Accepted(socket, portTls)));
+
+    /// <inheritdoc/>
+    public IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted) =>
+        new UnixAcceptor(path, permissions, backlog, socket => accepted(SystemSocket.Accepted(socket, null)));
+
+    /// <inheritdoc/>
+    public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => Report(() => Addresses.AreSameHost(a, b, retryFor), done);
+
+    /// <inheritdoc/>
+    public void IsOwnHost(string host, Action<bool> done) => Report(() => IsOwnHostAsync(host), done);
+
+    /// <inheritdoc/>
+    public bool CanResolve(string host)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(host).Length > 0;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The work begins on the pool, so the callback never runs inside the caller's locks.</summary>
+    private static void Report<T>(Func<Task<T>> work, Action<T> done) => _ = Task.Run(async () => done(await work().ConfigureAwait(false)));
+
+    private static async Task<ConnectResult> ConnectAsync(ConnectRequest request)
+    {
+        try
+        {
+            return new ConnectResult(request switch
+            {
+                { Timeout: { } timeout } => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
+                { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) => ConnectBlocking(new IPEndPoint(address, request.Port)),
+                _ => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
+            });
+        }
+        catch (Exception e) when (Connector.IsFailure(e) || e is ArgumentException or ObjectDisposedException)
+        {
+            return new ConnectResult(e);
+        }
+    }
+
+    private static SystemSocket ConnectBlocking(IPEndPoint endPoint)
+    {
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using var deadline = new Timer(static late => ((Socket)late!).Dispose(), socket, Connector.Timeout, Timeout.InfiniteTimeSpan);
+        try
+        {
+            socket.Connect(endPoint);
+            return SystemSocket.Unwatched(socket);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<bool> IsOwnHostAsync(string host)
+    {
+        try
+        {
+            var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(address => address.Address).ToHashSet();
+            var found = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+            return found.Length > 0 && found.All(own.Contains);
+        }
+        catch (Exception e) when (e is SocketException or NetworkInformationException)
+        {
+            return false;
+        }
+    }
+}

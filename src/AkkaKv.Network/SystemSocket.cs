@@ -1,0 +1,142 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Network.Io;
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Network;
+
+/// <summary>A socket of the operating system.</summary>
+public sealed class SystemSocket : ConnectedSocket
+{
+    private const int LinuxTcpLevel = 6;
+    private const int LinuxTcpCork = 3;
+
+    private readonly Socket _socket;
+    private readonly TlsSession? _clientTls;
+    private readonly TlsContext? _serverTls;
+
+    /// <summary>.NET watches a socket from its first asynchronous operation on. A second watch by our own threads would only cost time.</summary>
+    private readonly bool _isWatched;
+
+    private SystemSocket(Socket socket, TlsSession? clientTls, TlsContext? serverTls, bool isWatched) =>
+        (_socket, _clientTls, _serverTls, _isWatched) = (socket, clientTls, serverTls, isWatched);
+
+    /// <inheritdoc/>
+    public override IPEndPoint RemoteEndPoint => AddressOf(static socket => socket.RemoteEndPoint);
+
+    /// <inheritdoc/>
+    public override IPEndPoint LocalEndPoint => AddressOf(static socket => socket.LocalEndPoint);
+
+    /// <inheritdoc/>
+    public override bool IsUnix => _socket.AddressFamily == AddressFamily.Unix;
+
+    /// <inheritdoc/>
+    public override bool IsEncrypted => _clientTls is not null || _serverTls is not null;
+
+    /// <inheritdoc/>
+    internal override long Number => _socket.SafeHandle.DangerousGetHandle();
+
+    /// <inheritdoc/>
+    internal override bool HasInput
+    {
+        get
+        {
+            try
+            {
+                return _socket.Available > 0;
+            }
+            catch (Exception e) when (HasEnded(e))
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    internal override IWorkers Workers => SystemWorkers.Instance;
+
+    /// <summary>Takes over an accepted socket. With certificates, the handshake follows when the client begins it.</summary>
+    public static SystemSocket Accepted(Socket socket, TlsContext? tls) => new(socket, null, tls, isWatched: false);
+
+    /// <summary>Takes over a socket that has connected asynchronously, and its TLS session if it has one.</summary>
+    public static SystemSocket Outgoing(Socket socket, TlsSession? tls) => new(socket, tls, null, isWatched: true);
+
+    /// <summary>Takes over a socket that has connected by a blocking call, so that the threads of accepted sockets can serve it.</summary>
+    internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
+
+    /// <summary>An outgoing connection as a stream, for callers that use no <see cref="TcpConnection"/>. This object still owns the socket.</summary>
+    public Stream OpenStream() => _clientTls?.Stream ?? (Stream)new NetworkStream(_socket, ownsSocket: false);
+
+    /// <summary>Closes the socket on cancellation, until the result is disposed. With TLS nothing else ends a read of the stream.</summary>
+    public CancellationTokenRegistration CloseOn(CancellationToken cancel) => cancel.UnsafeRegister(static socket => ((SystemSocket)socket!).Dispose(), this);
+
+    /// <inheritdoc/>
+    public override void SetKeepalive(int seconds) => SocketOptions.SetKeepalive(_socket, seconds);
+
+    /// <inheritdoc/>
+    public override void Refuse(ReadOnlySpan<byte> reply)
+    {
+        _socket.Blocking = false;
+        if (!IsEncrypted)
+            _socket.Send(reply, SocketFlags.None, out _);
+        Dispose();
+    }
+
+    /// <inheritdoc/>
+    internal override SocketIo CreateIo(ISocketIoOwner owner)
+    {
+        SocketOptions.SetNoDelay(_socket);
+        var tls = _serverTls is null ? _clientTls : TlsSession.Accept(_socket, _serverTls);
+        return tls is null ? SocketIo.Over(_socket, owner, _isWatched) : new TlsIo(tls, owner);
+    }
+
+    /// <inheritdoc/>
+    internal override void HoldOutputUntilClosed()
+    {
+        if (!OperatingSystem.IsLinux() || IsUnix)
+            return;
+        try
+        {
+            _socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpCork, BitConverter.GetBytes(1));
+        }
+        catch (Exception e) when (HasEnded(e))
+        {
+            // There will be no more output to hold.
+        }
+    }
+
+    /// <inheritdoc/>
+    internal override void Shutdown()
+    {
+        try
+        {
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // The peer was faster.
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void Close()
+    {
+        _clientTls?.Dispose();
+        _socket.Dispose();
+    }
+
+    private static bool HasEnded(Exception e) => e is SocketException or ObjectDisposedException;
+
+    private IPEndPoint AddressOf(Func<Socket, EndPoint?> address)
+    {
+        try
+        {
+            return address(_socket) as IPEndPoint ?? Nowhere;
+        }
+        catch (SocketException)
+        {
+            return Nowhere;
+        }
+    }
+}
