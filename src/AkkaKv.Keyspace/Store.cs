@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
@@ -13,25 +11,15 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public sealed class Store : IDisposable
 {
-    /// <summary>The seed of stores that are told no other. Nobody outside this process can foresee it.</summary>
-    public static readonly ulong ProcessSeed = DrawSeed();
-
     private readonly Database[] _databases;
     private readonly List<StoreSnapshot> _snapshots = [];
     private readonly HeapContext _heaps;
     private readonly MemoryReserve _reserve;
     private KeyHasher _hasher;
 
-    /// <summary>Makes a store of empty databases, with hashes that nobody outside this process can foresee.</summary>
+    /// <summary>Makes a store of empty databases. The order of its keys depends on the seed alone.</summary>
     /// <param name="databaseCount">1 or more; Redis has 16.</param>
-    public Store(int databaseCount = 16)
-        : this(databaseCount, ProcessSeed)
-    {
-    }
-
-    /// <summary>Makes a store whose order of keys depends on the seed alone: for simulations that must repeat.</summary>
-    /// <param name="databaseCount">1 or more.</param>
-    /// <param name="hashSeed">Draws the secrets of the hash function. One that others know lets them choose keys that collide.</param>
+    /// <param name="hashSeed">Draws the secrets of the hash function. A client that knows it can choose keys that collide.</param>
     public Store(int databaseCount, ulong hashSeed)
         : this(databaseCount, hashSeed, guarded: false)
     {
@@ -357,12 +345,5 @@ public sealed class Store : IDisposable
         var contents = new DatabaseContents(_hasher, Limits, _heaps, guarded);
         contents.Group(Grouping);
         return contents;
-    }
-
-    private static ulong DrawSeed()
-    {
-        Span<byte> seed = stackalloc byte[sizeof(ulong)];
-        RandomNumberGenerator.Fill(seed);
-        return BinaryPrimitives.ReadUInt64LittleEndian(seed);
     }
 }

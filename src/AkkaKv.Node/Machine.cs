@@ -11,6 +11,7 @@ public sealed record Machine
     {
         Clock = SystemClock.Instance,
         Network = SystemNetwork.Instance,
+        Process = SystemProcess.Instance,
         Random = SystemRandom.Instance,
         Workers = SystemWorkers.Instance,
         Disk = SystemDisk.Instance,
@@ -21,6 +22,9 @@ public sealed record Machine
 
     /// <summary>Sockets and host names.</summary>
     public required INetwork Network { get; init; }
+
+    /// <summary>The process id, and what the process uses.</summary>
+    public required IProcess Process { get; init; }
 
     /// <summary>Random numbers.</summary>
     public required IRandomSource Random { get; init; }

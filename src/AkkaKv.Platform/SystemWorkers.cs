@@ -80,6 +80,9 @@ public sealed class SystemWorkers : IWorkers
 
     private sealed class Delayed : IDisposable
     {
+        /// <summary>A timer fires up to a tick of the kernel late, 4 ms on most systems. For a shorter delay than this a thread of the pool sleeps.</summary>
+        private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(2);
+
         private readonly Action _work;
         private readonly Timer _timer;
 
@@ -88,10 +91,19 @@ public sealed class SystemWorkers : IWorkers
             _work = work;
             _timer = new Timer(static delayed => ((Delayed)delayed!).Elapse(), this, Timeout.Infinite, Timeout.Infinite);
             Pending[this] = true;
-            _timer.Change(delay, Timeout.InfiniteTimeSpan);
+            if (delay > TimeSpan.Zero && delay < TimerResolution)
+                ThreadPool.UnsafeQueueUserWorkItem(static state => state.Delayed.SleepAndElapse(state.Delay), (Delayed: this, Delay: delay), preferLocal: false);
+            else
+                _timer.Change(delay, Timeout.InfiniteTimeSpan);
         }
 
         public void Dispose() => TryEnd();
+
+        private void SleepAndElapse(TimeSpan delay)
+        {
+            Thread.Sleep(delay);
+            Elapse();
+        }
 
         private void Elapse()
         {

@@ -22,7 +22,7 @@ internal sealed class Dataset : IDisposable
 
     public Dataset(int keyCount)
     {
-        Store = new Store(1);
+        Store = new Store(1, hashSeed: 0x5EED);
         _keys = new byte[keyCount * KeyLength];
         _order = new int[1 << 20];
         var random = new Random(1);

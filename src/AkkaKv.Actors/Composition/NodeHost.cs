@@ -252,7 +252,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
         if (settings.Has(RoleSet.Gateway))
         {
             router = system.ActorOf(
-                RouterActor.Props(settings.Router with { MaxClients = OpenFileLimit.FitAtStart(settings.Router.MaxClients, LogOf(system), socketsPerClient: 1 + Math.Max(1, settings.Shards.Count)) }, tls, settings.HasShards), "router");
+                RouterActor.Props(settings.Router with { MaxClients = OpenFileLimit.FitAtStart(system.GetMachine().Process, settings.Router.MaxClients, LogOf(system).AsLog(), socketsPerClient: 1 + Math.Max(1, settings.Shards.Count)) }, tls, settings.HasShards), "router");
             await Listen(router, "akkakv.router").ConfigureAwait(false);
         }
 
@@ -282,7 +282,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
         var traffic = new TrafficCounters();
         var desk = new BusyDesk();
         var inForce = EngineConfiguration.Of(settings);
-        inForce.MaxClients = OpenFileLimit.FitAtStart(inForce.MaxClients, LogOf(system));
+        inForce.MaxClients = OpenFileLimit.FitAtStart(system.GetMachine().Process, inForce.MaxClients, LogOf(system).AsLog());
         _keyspace = system.ActorOf(
             KeyspaceActor.Props(settings, inForce, tls, traffic, desk, fence, () => _ = StopAsync(), OnJoined).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
         var gateway = system.ActorOf(GatewayActor.Props(settings.Gateway, inForce, tls, _keyspace, traffic, desk), "gateway");

@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
-using Akka.Event;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Composition;
 
@@ -7,24 +7,22 @@ namespace AkkaKv.Actors.Composition;
 /// How many clients the process can serve: each takes a descriptor, and of those the system allows only so many (<c>ulimit -n</c>). As in Redis the limit is raised as far as the system
 /// lets it, and where that is not enough, it is <c>maxclients</c> that is lowered.
 /// </summary>
-internal static partial class OpenFileLimit
+internal static class OpenFileLimit
 {
     /// <summary>
     /// Descriptors that are not for clients. .NET keeps two for each assembly, some 110 in a small node; the rest is for files, replicas, sentinels and what else Redis reserves 32 for.
     /// </summary>
     public const int Reserved = 256;
 
-    private const int OpenFiles = 7;
-
     /// <summary>The <c>maxclients</c> with which a node starts that is to have <paramref name="wanted"/>.</summary>
+    /// <param name="process">The process whose limit counts.</param>
     /// <param name="wanted">As configured.</param>
     /// <param name="log">Where to say that it is less.</param>
     /// <param name="socketsPerClient">Descriptors that each takes: a router has a connection to the master for each, too.</param>
     /// <exception cref="NodeStartException">There is no descriptor for a client.</exception>
-    public static int FitAtStart(int wanted, ILoggingAdapter log, int socketsPerClient = 1)
+    public static int FitAtStart(IProcess process, int wanted, ILog log, int socketsPerClient = 1)
     {
-        ProcessMemory.Prepare();
-        var descriptors = DescriptorsFor(wanted * socketsPerClient);
+        var descriptors = DescriptorsFor(process, wanted * socketsPerClient);
         var possible = descriptors / socketsPerClient;
         if (possible < 1)
             throw new NodeStartException($"the limit of open files (ulimit -n) is not enough for a node: it needs more than {Reserved}");
@@ -39,31 +37,10 @@ internal static partial class OpenFileLimit
     }
 
     /// <summary>CONFIG SET maxclients: why it cannot be, or null.</summary>
-    public static string? Refuse(int wanted) => DescriptorsFor(wanted) is var possible && possible < wanted
+    public static string? Refuse(IProcess process, int wanted) => DescriptorsFor(process, wanted) is var possible && possible < wanted
         ? $"The operating system is not able to handle the specified number of clients, try with {possible}"
         : null;
 
     /// <summary>How many of so many descriptors there are beside the reserved ones.</summary>
-    private static int DescriptorsFor(int wanted)
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || Get(OpenFiles, out var limit) != 0)
-            return wanted;
-        var needed = (ulong)wanted + Reserved;
-        if (limit.Current >= needed)
-            return wanted;
-        if (Set(OpenFiles, new Limit(needed, Math.Max(needed, limit.Max))) == 0)
-            return wanted;
-        return Set(OpenFiles, limit with { Current = limit.Max }) == 0 ? Unreserved(limit.Max) : Unreserved(limit.Current);
-    }
-
-    private static int Unreserved(ulong descriptors) => (int)Math.Min(descriptors, int.MaxValue) - Reserved;
-
-    [LibraryImport("libc", EntryPoint = "getrlimit")]
-    private static partial int Get(int resource, out Limit limit);
-
-    [LibraryImport("libc", EntryPoint = "setrlimit")]
-    private static partial int Set(int resource, in Limit limit);
-
-    /// <summary>What holds now, and up to where the process may raise it (struct rlimit).</summary>
-    private readonly record struct Limit(ulong Current, ulong Max);
+    private static int DescriptorsFor(IProcess process, int wanted) => (int)(process.RaiseOpenFileLimit((long)wanted + Reserved) - Reserved);
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Akka;
 using Akka.Actor;
 using Akka.Event;
@@ -20,6 +19,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -57,7 +57,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
     private readonly Action<ClusterMembership> _joined;
     private readonly StartupLoad _startup;
     private readonly ActorSelection _node = Context.ActorSelection("/user/node");
-    private readonly long _createdAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private readonly long _createdAtMs = Context.GetMachine().Clock.UnixMs();
     private bool _isStopped;
     private DataNodeStatus? _told;
     private bool _toldOfLeaving;
@@ -82,25 +82,25 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         (_settings, _joined) = (settings, joined);
         _fence = fence;
         _tlsParameters = new TlsParameters(tls);
-        _store = new Store(settings.Keyspace.Databases, settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : Store.ProcessSeed)
+        _store = new Store(settings.Keyspace.Databases, settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : _machine.Random.NextUInt64())
         {
-            FreesElsewhere = static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false),
+            FreesElsewhere = memory => _machine.Workers.Run(memory.Dispose),
         };
         _persistence = new NodePersistence(settings.Persistence, settings.StateDirectory);
         _aof = new NodeAof(settings.Persistence, settings.StateDirectory) { IsSaving = () => _persistence.IsSaving };
         _persistence.IsRewriting = () => _aof.IsRewriting;
-        _server = new ServerControl(settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
+        _server = new ServerControl(_machine, settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
         _traffic = traffic;
         _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory) { Fence = fence, OwesAnswers = _aof.Commits.OwesAnswers };
         _replication.ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
         _streams = new WriteStreams(_replication, _aof);
         _engine = new CommandEngine(
-            _store, inForce, _server, _replication, _streams, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+            _store, inForce, _server, _replication, _streams, _machine.Random.NextUInt64());
         if (settings.HasShards)
-            _engine.Cluster = StartingCluster.Of(settings);
+            _engine.Cluster = StartingCluster.Of(settings, _machine.Clock.UnixMs());
         _server.Published = TellOtherNodes;
         _server.PlaceChosen = place => Context.ActorSelection("/user/place").Tell(place);
-        _turn = new KeyspaceTurn(_engine, _aof.Commits, fence);
+        _turn = new KeyspaceTurn(_engine, _aof.Commits, fence, _machine);
         _aof.Commits.Quorum = _replication.Quorum;
         _replication.Quorum.KeepsMembers = settings.FoundShards is not null;
         _replication.Quorum.GivenUp = _aof.Commits.GiveUpQuorum;
@@ -436,8 +436,9 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
     private MoveHost CreateMoveHost() => new()
     {
         Engine = _engine,
-        Keyspace = Self,
-        Log = _log,
+        Machine = _machine,
+        Keyspace = Self.AsMailbox(),
+        Log = _log.AsLog(),
         Traffic = _traffic,
         Streams = _streams,
         Quorum = _replication.Quorum,

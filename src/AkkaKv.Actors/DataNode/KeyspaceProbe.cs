@@ -1,9 +1,10 @@
-using Akka.Actor;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.DataNode;
 
 /// <summary>Finds out for how long the keyspace lets a message wait: what clients feel of a long command, or of many that wait for each other. Asked and read on one thread, answered on the keyspace's turn.</summary>
-internal sealed class KeyspaceProbe(IActorRef keyspace) : IKeyspaceWork
+internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
     private long _askedAt;
     private volatile bool _isWaiting;
@@ -20,7 +21,7 @@ internal sealed class KeyspaceProbe(IActorRef keyspace) : IKeyspaceWork
         _isWaiting = true;
 
         // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile.
-        ThreadPool.UnsafeQueueUserWorkItem(static probe => probe.Ask(), this, preferLocal: false);
+        workers.Run(this);
         return 0;
     }
 
@@ -30,5 +31,5 @@ internal sealed class KeyspaceProbe(IActorRef keyspace) : IKeyspaceWork
         _isWaiting = false;
     }
 
-    private void Ask() => keyspace.Tell(this, ActorRefs.NoSender);
+    void IThreadPoolWorkItem.Execute() => keyspace.Post(this);
 }

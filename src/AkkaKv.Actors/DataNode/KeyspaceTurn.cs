@@ -2,14 +2,17 @@ using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.DataNode;
 
 /// <summary>What the keyspace actor lends to the work it executes; to be used only while that work runs.</summary>
-internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence)
+internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence, Machine machine)
 {
     private readonly List<ClientConnection> _withOutput = [];
-    private readonly TurnClock _clock = new(engine);
+    private readonly IClock _clock = machine.Clock;
+    private readonly TurnClock _duration = new(engine, machine.Clock, machine.Process);
     private ClockComparison _comparison;
     private long _changesAtBegin;
     private long _placeAtBegin;
@@ -32,9 +35,9 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     /// <summary>A turn begins.</summary>
     public void Begin()
     {
-        _clock.Begin();
-        NowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        if (_comparison.Compare(NowMs, Environment.TickCount64) is not 0 and var change)
+        _duration.Begin();
+        NowMs = _clock.UnixMs();
+        if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
             Engine.ClockWasSet(change);
         _changesAtBegin = Engine.Propagation.Changes;
         _placeAtBegin = Commits.Place;
@@ -57,7 +60,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     {
         if (_withOutput.Count > 0)
             SendOutputs();
-        _clock.End();
+        _duration.End();
     }
 
     private void SendOutputs()

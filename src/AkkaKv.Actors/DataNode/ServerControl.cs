@@ -1,7 +1,4 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
@@ -13,12 +10,15 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.DataNode;
 
 /// <summary>The process around the engine: clocks, counters, and the way out.</summary>
+/// <param name="machine">The clocks and the process.</param>
 /// <param name="port">The port for clients.</param>
 /// <param name="configurationFile">The configuration of Redis's that the node was started with; empty without one.</param>
 /// <param name="traffic">What passed the sockets.</param>
@@ -28,16 +28,15 @@ namespace AkkaKv.Actors.DataNode;
 /// <param name="persistence">Saves the data.</param>
 /// <param name="aof">The append-only file.</param>
 internal sealed class ServerControl(
-    int port, string configurationFile, TrafficCounters traffic, Action<bool> shutdown, Action requestTurn, Func<string, string, string?> applySetting, NodePersistence persistence,
+    Machine machine, int port, string configurationFile, TrafficCounters traffic, Action<bool> shutdown, Action requestTurn, Func<string, string, string?> applySetting, NodePersistence persistence,
     NodeAof aof) : IServerControl
 {
     /// <summary>What the operating system says about the process is asked for at most this often; the engine asks ten times a second.</summary>
-    private const long ProcessFactsAgeMaxMs = 1_000;
+    private const long UsageAgeMaxMs = 1_000;
 
-    private static readonly long NanosecondsPerTick = Math.Max(1, 1_000_000_000 / Stopwatch.Frequency);
-
-    private ProcessCounters _process;
-    private long _processAt = long.MinValue;
+    private readonly IClock _clock = machine.Clock;
+    private ProcessUsage _usage;
+    private long _usageAt = long.MinValue;
 
     /// <summary>Serves other clients while a script runs for long.</summary>
     public Action WhileBusy { get; set; } = () => { };
@@ -85,24 +84,24 @@ internal sealed class ServerControl(
     /// <inheritdoc/>
     public ServerFacts Facts { get; } = new()
     {
-        RunId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)),
-        ProcessId = Environment.ProcessId,
+        RunId = machine.Random.NextHex(40),
+        ProcessId = machine.Process.Identity.Id,
         Port = port,
         ConfigurationFile = configurationFile,
-        StartedAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
-        OperatingSystem = $"{RuntimeInformation.OSDescription} {RuntimeInformation.OSArchitecture}",
-        Executable = Environment.ProcessPath ?? "",
-        SystemMemory = MachineMemory.TotalBytes,
+        StartedAtMs = machine.Clock.UnixMs(),
+        OperatingSystem = machine.Process.Identity.OperatingSystem,
+        Executable = machine.Process.Identity.Executable,
+        SystemMemory = machine.Process.Identity.MachineMemoryBytes,
         BuildId = typeof(ServerControl).Module.ModuleVersionId.ToString("n")[..16],
         MultiplexingApi = OperatingSystem.IsLinux() ? "epoll" : "socket-async-event-args",
         ProductVersion = typeof(ServerControl).Assembly.GetName().Version?.ToString(3) ?? "",
     };
 
     /// <inheritdoc/>
-    public long TimestampNanoseconds => Stopwatch.GetTimestamp() * NanosecondsPerTick;
+    public long TimestampNanoseconds => _clock.Nanoseconds;
 
     /// <inheritdoc/>
-    public long UnixTimeMicroseconds => (DateTime.UtcNow.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
+    public long UnixTimeMicroseconds => (_clock.UtcNow.UtcTicks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
 
     /// <inheritdoc/>
     public LoadingFacts? Loading { get; set; }
@@ -110,28 +109,12 @@ internal sealed class ServerControl(
     /// <inheritdoc/>
     public ProcessCounters GetCounters()
     {
-        var now = Environment.TickCount64;
-        if (now - _processAt >= ProcessFactsAgeMaxMs || _processAt == long.MinValue)
-        {
-            _processAt = now;
-            var processor = Environment.CpuUsage;
-            _process = new ProcessCounters(
-                0,
-                0,
-                ProcessMemory.ResidentBytes,
-                GC.GetTotalMemory(forceFullCollection: false),
-                processor.UserTime.TotalSeconds,
-                processor.PrivilegedTime.TotalSeconds);
-        }
-        return _process with
-        {
-            InputBytes = traffic.Received,
-            OutputBytes = traffic.Sent,
-            Reads = traffic.Receives,
-            Writes = traffic.Sends,
-            Collections = GC.CollectionCount(0),
-            CollectionPauses = GC.GetTotalPauseDuration(),
-        };
+        var now = _clock.MonotonicMs;
+        if (now - _usageAt >= UsageAgeMaxMs || _usageAt == long.MinValue)
+            (_usage, _usageAt) = (machine.Process.MeasureUsage(), now);
+        var (collections, pauses) = machine.Process.Collections;
+        return new ProcessCounters(
+            traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds, collections, pauses, traffic.Receives, traffic.Sends);
     }
 
     /// <inheritdoc/>
@@ -210,7 +193,7 @@ internal sealed class ServerControl(
 
     /// <inheritdoc/>
     public string? ApplySetting(string name, string value) =>
-        name == "maxclients" ? OpenFileLimit.Refuse(int.Parse(value, CultureInfo.InvariantCulture)) : applySetting(name, value);
+        name == "maxclients" ? OpenFileLimit.Refuse(machine.Process, int.Parse(value, CultureInfo.InvariantCulture)) : applySetting(name, value);
 
     /// <inheritdoc/>
     public string? EndSettings() => SettingsEnd();
@@ -235,14 +218,16 @@ internal sealed class ServerControl(
     }
 
     /// <inheritdoc/>
-    public void FreeInBackground(IDisposable memory) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static detached => detached.Dispose(), memory, preferLocal: false);
+    public void FreeInBackground(IDisposable memory) => machine.Workers.Run(memory.Dispose);
+
+    /// <inheritdoc/>
+    public void FillRandom(Span<byte> bytes) => machine.Random.Fill(bytes);
 
     /// <inheritdoc/>
     public void RequestTurn() => requestTurn();
 
     /// <inheritdoc/>
-    public void Sleep(TimeSpan time) => Thread.Sleep(time);
+    public void Sleep(TimeSpan time) => machine.Workers.WaitUntil(static () => false, time);
 
     /// <inheritdoc/>
     public bool TryReadAclFile(string path, out string textOrError)

@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.DataNode;
 internal static class StartingCluster
 {
     /// <summary>Begins with what the settings say.</summary>
-    public static ClusterState Of(NodeSettings settings)
+    public static ClusterState Of(NodeSettings settings, long nowMs)
     {
         var gateway = settings.Gateway;
         var isAnnounced = gateway.AnnounceHost.Length > 0;
@@ -21,7 +21,7 @@ internal static class StartingCluster
         var cluster = new ClusterState(settings.Replication.MasterName, self, new SentinelTimings().LeaseMaxMs)
         {
             IsArranged = settings.FoundShards is not null || settings.AwaitedCluster is not null,
-            Gathering = settings.AwaitedCluster is { } awaited ? new Gathering(self, awaited.BusPort, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) { IsAnnounced = isAnnounced } : null,
+            Gathering = settings.AwaitedCluster is { } awaited ? new Gathering(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,
             SettingsWait = settings.AwaitedCluster is null ? new SettingsWait() : null,
             Founded = settings.Membership?.Cluster,
         };

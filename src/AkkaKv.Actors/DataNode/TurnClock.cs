@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using AkkaKv.Commands;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.DataNode;
 
@@ -7,7 +7,7 @@ namespace AkkaKv.Actors.DataNode;
 /// Measures the turns of the keyspace, during which all clients wait: INFO's <c>turn_max_usec</c>. While <c>latency-monitor-threshold</c> is set it also measures the processor time of each, which
 /// costs a system call; a turn that took long and used little was held up by the machine.
 /// </summary>
-internal sealed class TurnClock(CommandEngine engine)
+internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess process)
 {
     private long _begunAt;
     private long _processorTime;
@@ -15,20 +15,20 @@ internal sealed class TurnClock(CommandEngine engine)
     /// <summary>A turn begins.</summary>
     public void Begin()
     {
-        _processorTime = engine.Settings.LatencyMonitorThresholdMs > 0 ? ThreadTime.OfThisThread() : 0;
-        _begunAt = Stopwatch.GetTimestamp();
+        _processorTime = engine.Settings.LatencyMonitorThresholdMs > 0 ? process.ThreadProcessorNanoseconds : 0;
+        _begunAt = clock.Nanoseconds;
     }
 
     /// <summary>It ends, on the thread on which it began.</summary>
     public void End()
     {
         var statistics = engine.Statistics;
-        var elapsed = Stopwatch.GetElapsedTime(_begunAt);
+        var elapsed = clock.Since(_begunAt);
         if (elapsed > statistics.LongestTurn)
             statistics.LongestTurn = elapsed;
         if (_processorTime == 0)
             return;
-        var used = TimeSpan.FromTicks((ThreadTime.OfThisThread() - _processorTime) / TimeSpan.NanosecondsPerTick);
+        var used = TimeSpan.FromTicks((process.ThreadProcessorNanoseconds - _processorTime) / TimeSpan.NanosecondsPerTick);
         if (used > statistics.LongestTurnProcessorTime)
             statistics.LongestTurnProcessorTime = used;
     }

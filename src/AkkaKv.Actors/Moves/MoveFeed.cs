@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Akka.Actor;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
@@ -209,17 +208,19 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private void EndDump()
     {
         if (_dump is { } dump)
-            host.Keyspace.Tell(new Clear(dump, host.Keyspace), ActorRefs.NoSender);
+            host.Keyspace.Post(new Clear(dump, host));
         _dump = null;
     }
 
-    /// <summary>What is left to do for a snapshot that is not needed any more, a little at a time.</summary>
-    private sealed record Clear(SlotDump Dump, IActorRef Keyspace) : IKeyspaceWork
+    /// <summary>Frees a snapshot that is no longer needed, a little in each turn.</summary>
+    private sealed record Clear(SlotDump Dump, MoveHost Host) : IKeyspaceWork, IThreadPoolWorkItem
     {
         public void Execute(KeyspaceTurn turn)
         {
             if (!Dump.Clear())
-                ThreadPool.UnsafeQueueUserWorkItem(static work => work.Keyspace.Tell(work, ActorRefs.NoSender), this, preferLocal: false);
+                Host.Machine.Workers.Run(this);
         }
+
+        void IThreadPoolWorkItem.Execute() => Host.Keyspace.Post(this);
     }
 }

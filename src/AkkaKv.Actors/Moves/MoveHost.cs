@@ -1,10 +1,9 @@
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Moves;
@@ -12,12 +11,14 @@ namespace AkkaKv.Actors.Moves;
 /// <summary>What a <see cref="SlotTransfer"/> needs of its node.</summary>
 internal sealed class MoveHost
 {
+    public required Machine Machine { get; init; }
+
     public required CommandEngine Engine { get; init; }
 
     /// <summary>The keyspace's actor.</summary>
-    public required IActorRef Keyspace { get; init; }
+    public required IMailbox Keyspace { get; init; }
 
-    public required ILoggingAdapter Log { get; init; }
+    public required ILog Log { get; init; }
 
     public required TrafficCounters Traffic { get; init; }
 
@@ -55,12 +56,22 @@ internal sealed class MoveHost
     /// <summary>Called when a move is over.</summary>
     public Action<SlotTransfer> Ended { get; set; } = _ => { };
 
+    /// <summary>Monotonic milliseconds.</summary>
+    public long Now => Machine.Clock.MonotonicMs;
+
     /// <summary>The time, Unix milliseconds.</summary>
     public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
 
     /// <summary>Does something on the keyspace's turn after so many milliseconds.</summary>
-    public void Later(long afterMs, Action act) =>
-        _ = Task.Delay((int)afterMs).ContinueWith(_ => Keyspace.Tell(new Due(act), ActorRefs.NoSender), TaskScheduler.Default);
+    public void Later(long afterMs, Action act)
+    {
+        if (afterMs == 0)
+            Machine.Workers.Run(Post);
+        else
+            Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(afterMs), Post);
+
+        void Post() => Keyspace.Post(new Due(act));
+    }
 
     private sealed record Due(Action Act) : IKeyspaceWork
     {

@@ -1,4 +1,3 @@
-using Akka.Event;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,4 +1,3 @@
-using Akka.Event;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Moves;
@@ -20,7 +19,7 @@ internal sealed class ShareGiver(MoveHost host, Action<IReadOnlyList<SlotRange>,
     /// <summary>See <see cref="ShardLoad.IsIndivisible"/>.</summary>
     public bool IsIndivisible => Now < _indivisibleUntil;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => host.Now;
 
     /// <summary>The sentinels ask for a share, by the slot map that this master knows, too.</summary>
     public void Give(ShareToMove share, long mapVersion)

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Moves;
@@ -32,7 +32,7 @@ internal sealed class SlotMover
     /// <summary>The moves that were begun, the newest one first.</summary>
     public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _host.Now;
 
     private ClusterState Cluster => _host.Engine.Cluster!;
 
@@ -149,7 +149,7 @@ internal sealed class SlotMover
             EndMovesLeftBehind();
     }
 
-    private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20));
+    private string NewId() => _host.Machine.Random.NextHex(40);
 
     private void OnEnded(SlotTransfer transfer)
     {

@@ -1,11 +1,9 @@
-using System.Security.Cryptography;
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Host;
 using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Moves;
@@ -35,10 +33,10 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private const long NoticeMs = 400;
 
     private readonly MoveHost _host;
-    private readonly long _createdAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-    private readonly long _startedAt = Now;
+    private readonly long _createdAtMs;
+    private readonly long _startedAt;
     private readonly SourceTerm _term = new();
-    private readonly MoveProgress _progress = new(Now);
+    private readonly MoveProgress _progress;
     private MoveFeed? _feed;
     private TargetFacts? _target;
     private SlotSize? _size;
@@ -47,12 +45,12 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private string _message = "";
     private long _askAt;
     private long _retryAt;
-    private long _stageSince = Now;
+    private long _stageSince;
     private long _handOverFrom;
     private long _heldSince;
     private long _pauseMs;
     private long _keysSent;
-    private int _attempt = RandomNumberGenerator.GetInt32(1000);
+    private int _attempt;
     private int _isTold;
     private long _commandsSeen;
     private volatile bool _rests;
@@ -61,7 +59,13 @@ internal sealed class SlotTransfer : IKeyspaceWork
     private bool _isChecked;
     private bool _isCancelWanted;
 
-    public SlotTransfer(MoveHost host, SlotMove move) => (_host, Move) = (host, move);
+    public SlotTransfer(MoveHost host, SlotMove move)
+    {
+        (_host, Move) = (host, move);
+        (_createdAtMs, _startedAt, _stageSince) = (host.NowMs, Now, Now);
+        _progress = new MoveProgress(Now);
+        _attempt = host.Machine.Random.Next(1000);
+    }
 
     private enum Stage
     {
@@ -118,7 +122,7 @@ internal sealed class SlotTransfer : IKeyspaceWork
         IsBeingChecked = !_isChecked && !IsOver,
     };
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _host.Now;
 
     private CommandEngine Engine => _host.Engine;
 
@@ -209,17 +213,15 @@ internal sealed class SlotTransfer : IKeyspaceWork
     /// </summary>
     public void GoOn()
     {
-        if (Interlocked.Exchange(ref _isTold, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(static transfer => transfer.TellKeyspace(), this, preferLocal: false);
+        if (Interlocked.Exchange(ref _isTold, 1) != 0)
+            return;
+        if (_rests)
+            _host.Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(RestMs), TellKeyspace);
+        else
+            _host.Machine.Workers.Run(TellKeyspace);
     }
 
-    private void TellKeyspace()
-    {
-        // No timer is that exact.
-        if (_rests)
-            Thread.Sleep(RestMs);
-        _host.Keyspace.Tell(this, ActorRefs.NoSender);
-    }
+    private void TellKeyspace() => _host.Keyspace.Post(this);
 
     /// <summary>Whether a step may be taken now. Gives the move up if none ever may.</summary>
     private bool MayGoOn()
@@ -314,11 +316,11 @@ internal sealed class SlotTransfer : IKeyspaceWork
             try
             {
                 var connected = await Connector.ConnectAsync(master.Host, master.Port, _host.Tls()).ConfigureAwait(false);
-                _host.Keyspace.Tell(new Connected(this, new MoveLink(connected, _host.Traffic, GoOn)), ActorRefs.NoSender);
+                _host.Keyspace.Post(new Connected(this, new MoveLink(connected, _host.Traffic, GoOn)));
             }
             catch (Exception problem) when (Connector.IsFailure(problem))
             {
-                _host.Keyspace.Tell(new NotConnected(this, problem.Message), ActorRefs.NoSender);
+                _host.Keyspace.Post(new NotConnected(this, problem.Message));
             }
         });
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Network.Io;
@@ -26,7 +27,7 @@ internal sealed class PulseActor : HandlerActor
     public PulseActor(NodeSettings settings, IActorRef keyspace)
     {
         (_gateway, _interval) = (settings.Gateway, settings.Cluster.PulseInterval);
-        _probe = new KeyspaceProbe(keyspace);
+        _probe = new KeyspaceProbe(keyspace.AsMailbox(), Context.GetMachine().Workers);
         Receive<ClusterEvent.IMemberEvent>(e => _sentinels.Observe(e));
         Receive<KeyspaceAtWork>(TellSentinels);
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Saving.Aof;
@@ -21,7 +22,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     /// <summary>After the start, when a node has more urgent things to do. A replica that comes earlier finds the code as it is.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
-    private readonly Store _store = new(databaseCount: 1);
+    private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
     private readonly string _directory;
     private CommandEngine? _engine;
     private AttachedReplicas _replicas = null!;
@@ -59,7 +60,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     {
         var host = new ReplayHost();
         _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        _turn = new KeyspaceTurn(_engine, new CommitGate(), fence: null);
+        _turn = new KeyspaceTurn(_engine, new CommitGate(), fence: null, Context.GetMachine());
         _turn.Begin();
         FillStore(_engine);
         _replicas = new AttachedReplicas(

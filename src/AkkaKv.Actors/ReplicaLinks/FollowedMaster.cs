@@ -59,6 +59,9 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     /// <summary>How the node's keys are counted.</summary>
     public KeyGrouping? Grouping => _engine.Store.Grouping;
 
+    /// <summary>The hash seed for a snapshot that brings none, such as one of Redis.</summary>
+    public ulong HashSeed => _engine.Store.HashSeed;
+
     /// <summary>Called when the master's data have taken the place of the node's.</summary>
     public Action? DataAdopted { get; set; }
 

@@ -11,10 +11,10 @@ internal sealed class SnapshotLoad : IDisposable
     private readonly StoreLoader _loader;
     private readonly RdbReader _reader;
 
-    public SnapshotLoad(ReplicationId id, long offset, int databaseCount, KeyGrouping? grouping, KeyUse use)
+    public SnapshotLoad(ReplicationId id, long offset, int databaseCount, ulong hashSeed, KeyGrouping? grouping, KeyUse use)
     {
         (Id, Offset) = (id, offset);
-        Store = new Store(databaseCount) { NewEntryClock = use.NewClock, Grouping = grouping };
+        Store = new Store(databaseCount, hashSeed) { NewEntryClock = use.NewClock, Grouping = grouping };
         _loader = new StoreLoader(Store, use: use);
         _reader = new RdbReader(_loader);
     }

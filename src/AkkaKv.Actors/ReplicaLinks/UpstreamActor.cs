@@ -270,7 +270,7 @@ internal sealed class UpstreamActor : HandlerActor, IWithTimers
                 _output.Clear();
                 break;
             case UpstreamEffect.BeginLoad begin:
-                _load = new SnapshotLoad(begin.Id, begin.Offset, _databaseCount, _master.Grouping, _master.KeyUse) { MasterEpoch = begin.MasterEpoch };
+                _load = new SnapshotLoad(begin.Id, begin.Offset, _databaseCount, _master.HashSeed, _master.Grouping, _master.KeyUse) { MasterEpoch = begin.MasterEpoch };
                 break;
             case UpstreamEffect.Load load:
                 Check(_load?.Feed(load.Bytes.Span));

@@ -80,7 +80,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         if (settings.FoundShards is { } found)
             _places = new ClusterPlaces(settings, found, _masters, Context, _log);
         _growth = new ClusterGrowth(settings, _masters, _places, _log);
-        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password, settings.Sentinel.UserLines);
+        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password, settings.Sentinel.UserLines, Context.GetMachine().Random);
         _clients = new SentinelClients(_masters, Facts, shutdown, users);
         _peers = new SentinelPeers(_myId, Context);
         if (settings.HasShards && _voters is not null)

@@ -1,8 +1,8 @@
-using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
@@ -15,15 +15,18 @@ public sealed class PortAccess
     private readonly CommandTable _table;
     private readonly AccessControl _access;
     private readonly ServerSettings _settings;
+    private readonly IRandomSource _random;
 
     /// <summary>The users as they are declared.</summary>
     /// <param name="table">The commands of the port, which rules can name.</param>
     /// <param name="password">The default user's; empty: it needs none.</param>
     /// <param name="userLines">Further users, lines of "user NAME rules"; each character is one byte.</param>
+    /// <param name="random">For ACL GENPASS.</param>
     /// <exception cref="ArgumentException">A rule is none; <see cref="AclFile.CheckUser"/> would have told.</exception>
-    public PortAccess(CommandTable table, string password, string userLines)
+    public PortAccess(CommandTable table, string password, string userLines, IRandomSource random)
     {
         _table = table;
+        _random = random;
         _settings = new ServerSettings { RequirePass = password, UserLines = userLines };
         _access = AccessControl.Of(_settings, table);
     }
@@ -109,7 +112,7 @@ public sealed class PortAccess
                 AclReplies.Categories(_table, request, reply);
                 break;
             case "genpass":
-                AclReplies.NewPassword(request, reply, random => RandomNumberGenerator.Fill(random));
+                AclReplies.NewPassword(request, reply, bytes => _random.Fill(bytes));
                 break;
             case "dryrun":
                 AclReplies.DryRun(_access, _table, request, reply);

@@ -168,8 +168,8 @@ public interface IServerControl
     {
     }
 
-    /// <summary>Fills <paramref name="bytes"/> with random that nobody can guess, for passwords.</summary>
-    void FillRandom(Span<byte> bytes) => System.Security.Cryptography.RandomNumberGenerator.Fill(bytes);
+    /// <summary>Fills <paramref name="bytes"/> with random bytes that nobody can guess, for passwords.</summary>
+    void FillRandom(Span<byte> bytes);
 
     /// <summary>
     /// The text of the file of users, each character one byte; if it cannot be read false and the reason.

@@ -40,6 +40,8 @@ internal sealed class LoneServer : IServerControl, IReplicationControl, IReplica
 
     public string? Shutdown(ShutdownOptions options) => Unsupported;
 
+    public void FillRandom(Span<byte> bytes) => Random.Shared.NextBytes(bytes);
+
     public void Sleep(TimeSpan time) => Thread.Sleep(time);
 
     public int CountReplicasWithin(int maxLagSeconds) => 0;

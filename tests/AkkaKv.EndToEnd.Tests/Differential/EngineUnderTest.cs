@@ -23,7 +23,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     public EngineUnderTest()
     {
         ServerSettings settings = new();
-        _store = new Store(settings.Databases);
+        _store = new Store(settings.Databases, hashSeed: 0x5EED);
         _engine = new CommandEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);
     }

@@ -97,7 +97,7 @@ public sealed class FullSyncTests
         Assert.Empty(Directory.GetFiles(master.Folder, "replica-*"));
         var rdb = new byte[int.Parse(length.AsSpan(1), System.Globalization.CultureInfo.InvariantCulture)];
         await stream.ReadExactlyAsync(rdb).AsTask().WaitAsync(Eventually.DefaultDeadline);
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         var reader = new RdbReader(new StoreLoader(store));
         Assert.Equal(rdb.Length, reader.Feed(rdb));
         reader.Complete();

@@ -24,7 +24,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [InlineData(50)]
     public void After_most_keys_are_removed_those_that_stay_need_only_their_share_of_pages(int oneStaysOf)
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var random = new Random(5);
         for (var i = 0; i < 200_000; i++)
             store[0].SetString(Numbered(i), new byte[random.Next(20, 200)], i % 4 == 0 ? i + 1 : Database.NoExpiry);
@@ -81,7 +81,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [Fact]
     public void A_full_database_stays_where_it_is()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         for (var i = 0; i < 20_000; i++)
             store[0].SetString(Numbered(i), new byte[50], Database.NoExpiry);
         Compact(store, 2);

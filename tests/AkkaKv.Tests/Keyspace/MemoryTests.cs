@@ -9,7 +9,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void Memory_returns_to_its_start_after_everything_is_removed()
     {
-        using var store = new Store(2);
+        using var store = new Store(2, hashSeed: 0x5EED);
         for (var round = 0; round < 3; round++)
         {
             for (var i = 0; i < 100_000; i++)
@@ -48,7 +48,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void Keys_of_16_bytes_with_64_byte_values_take_fewer_than_125_bytes()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var value = new byte[64];
         var worst = 0.0;
         for (var i = 0; i < 200_000; i++)
@@ -64,7 +64,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void The_memory_usages_of_all_keys_add_up_to_about_the_used_memory()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var sum = 0L;
         for (var i = 0; i < 20_000; i++)
             sum += store[0].SetString(Numbered(i), new byte[i % 500 == 0 ? 50_000 : i % 300], i).MemoryUsage;

@@ -64,7 +64,7 @@ public sealed class SharedValueTests
         database.ResizeString("key"u8, Length)[0] = (byte)'b';
         database.SetString("key"u8, Filled('c', Length), Database.NoExpiry);
         Assert.Equal(before, _source.Taken);
-        Assert.Null(database.Share(new Store(1)[0].SetString("short"u8, Filled('a', 1000), Database.NoExpiry)));
+        Assert.Null(database.Share(new Store(1, hashSeed: 0x5EED)[0].SetString("short"u8, Filled('a', 1000), Database.NoExpiry)));
     }
 
     private static void Change(Database database, string change)

@@ -8,7 +8,7 @@ public sealed class StoreTests
     [Fact]
     public void A_store_has_sixteen_empty_databases_that_take_no_memory()
     {
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         Assert.Equal(16, store.DatabaseCount);
         Assert.Equal(0, store.UsedMemory);
         Assert.Equal(0, store.ReservedMemory);
@@ -22,7 +22,7 @@ public sealed class StoreTests
     [Fact]
     public void Swapping_exchanges_contents_for_those_who_hold_the_databases()
     {
-        using var store = new Store(4);
+        using var store = new Store(4, hashSeed: 0x5EED);
         var (first, second) = (store[0], store[3]);
         first.SetString("a"u8, "1"u8, 10);
         second.SetString("b"u8, "2"u8, Database.NoExpiry);
@@ -70,17 +70,17 @@ public sealed class StoreTests
     [Fact]
     public void A_store_of_another_size_is_not_adopted()
     {
-        using var store = new Store(2);
-        using var other = new Store(3);
+        using var store = new Store(2, hashSeed: 0x5EED);
+        using var other = new Store(3, hashSeed: 0x5EED);
         Assert.Throws<ArgumentException>(() => store.Adopt(other));
         Assert.Throws<ArgumentException>(() => store.Adopt(store));
-        Assert.Throws<ArgumentOutOfRangeException>(() => new Store(0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => new Store(0, hashSeed: 0x5EED));
     }
 
     [Fact]
     public void Clearing_detached_empties_at_once_and_frees_on_another_thread()
     {
-        using var store = new Store(2);
+        using var store = new Store(2, hashSeed: 0x5EED);
         for (var i = 0; i < 50_000; i++)
             store[1].SetString(Numbered(i), new byte[i % 100 == 0 ? 20_000 : 20], i);
         var used = store.UsedMemory;
@@ -109,7 +109,7 @@ public sealed class StoreTests
     [Fact]
     public void Dispose_frees_everything_and_may_be_called_twice()
     {
-        var store = new Store(2);
+        var store = new Store(2, hashSeed: 0x5EED);
         for (var i = 0; i < 10_000; i++)
             store[0].SetString(Numbered(i), new byte[i % 10_000], i);
         store.Dispose();

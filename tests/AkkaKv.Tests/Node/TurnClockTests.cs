@@ -4,6 +4,7 @@ using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Node;
 
@@ -16,10 +17,10 @@ public sealed class TurnClockTests
     [InlineData(1000)]
     public void The_longest_turn_is_remembered_and_its_processor_time_while_latency_is_observed(int thresholdMs)
     {
-        using var store = new Store(databaseCount: 1);
+        using var store = new Store(databaseCount: 1, hashSeed: 0x5EED);
         var host = new ReplayHost();
         using var engine = new CommandEngine(store, new ServerSettings { LatencyMonitorThresholdMs = thresholdMs }, host, host, host, randomSeed: 1);
-        var clock = new TurnClock(engine);
+        var clock = new TurnClock(engine, SystemClock.Instance, SystemProcess.Instance);
         clock.Begin();
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Work;)
         {

@@ -15,7 +15,7 @@ public sealed class PayloadFuzzTests
     public void A_damaged_payload_is_refused_without_a_trace_or_gives_a_value_that_can_be_used(int seed)
     {
         var random = new Random(seed);
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         var empty = store.UsedMemory;
         var taken = 0;
         for (var round = 0; round < 60_000; round++)

@@ -21,7 +21,7 @@ internal static class RandomStore
     public static Store Create(int seed, int keysOfEachType, bool fieldsExpire = false)
     {
         var random = new Random(seed);
-        var store = new Store();
+        var store = new Store(16, hashSeed: 0x5EED);
         for (var number = 0; number < keysOfEachType; number++)
         {
             // Mostly small, some beyond every limit, so that both forms of each type are there.

@@ -34,7 +34,7 @@ public sealed class RdbOfOthersTests
     [Fact]
     public void A_payload_of_Valkey_9_is_restored()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         byte[] content = [22, .. ValkeyHash, 80, 0];
         var payload = new byte[content.Length + 8];
         content.CopyTo(payload, 0);

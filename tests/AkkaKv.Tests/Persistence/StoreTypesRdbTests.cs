@@ -22,7 +22,7 @@ public sealed class StoreTypesRdbTests
     public void A_store_of_every_type_is_the_same_after_a_dump_and_a_load(int seed, bool inParts, bool compress)
     {
         using var store = RandomStore.Create(seed, 60, fieldsExpire: true);
-        using var loaded = new Store();
+        using var loaded = new Store(16, hashSeed: 0x5EED);
         Load(Dump(store, 4096, inParts, compress), loaded);
         Same(store, loaded);
         Assert.NotEqual(new string('0', 40), DataDigest.Of(loaded));
@@ -31,7 +31,7 @@ public sealed class StoreTypesRdbTests
     [Fact]
     public void A_large_list_that_changes_while_it_is_written_node_by_node_is_written_as_it_was()
     {
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         var list = store[0].CreateList("list"u8);
         for (var i = 0; i < 50_000; i++)
             list.PushLast(System.Text.Encoding.ASCII.GetBytes($"element {i}"));
@@ -45,7 +45,7 @@ public sealed class StoreTypesRdbTests
             store[0].EditList(store[0].Find("list"u8)).PushFirst("new"u8);
         }
 
-        using var loaded = new Store();
+        using var loaded = new Store(16, hashSeed: 0x5EED);
         Load(output.ToArray(), loaded);
         Assert.Equal(expected, DataDigest.Of(loaded));
         Assert.NotEqual(expected, DataDigest.Of(store));
@@ -55,12 +55,12 @@ public sealed class StoreTypesRdbTests
     public void Other_limits_than_those_of_the_writer_give_the_same_data()
     {
         using var store = RandomStore.Create(4, 60, fieldsExpire: true);
-        using var small = new Store();
+        using var small = new Store(16, hashSeed: 0x5EED);
         small.Limits.HashMaxListpackEntries = small.Limits.ZsetMaxListpackEntries = small.Limits.SetMaxIntsetEntries = 3;
         small.Limits.ListMaxListpackSize = 5;
         Load(Dump(store, long.MaxValue, inParts: false, compress: true), small);
         Same(store, small);
-        using var back = new Store();
+        using var back = new Store(16, hashSeed: 0x5EED);
         Load(Dump(small, 100, inParts: true, compress: false), back);
         Same(store, back);
     }
@@ -97,7 +97,7 @@ public sealed class StoreTypesRdbTests
             (RdbBytes.Key(12, "k", RdbBytes.Text(RdbBytes.Ziplist("a", "1", "a", "2"))), "member of a sorted set"),
         })
         {
-            using var store = new Store();
+            using var store = new Store(16, hashSeed: 0x5EED);
             var error = Assert.Throws<RdbFormatException>(() => Load(RdbSamples.Framed(record), store));
             Assert.Contains($"a {what} that occurs twice", error.Message);
         }
@@ -109,7 +109,7 @@ public sealed class StoreTypesRdbTests
     [InlineData("with a pending entry that no consumer has", new byte[] { 1, 1, (byte)'g', 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0 })]
     public void A_stream_whose_groups_do_not_fit_together_is_refused(string expected, byte[] groups)
     {
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         byte[] record = [.. RdbBytes.Key(19, "k", [0, 0, 5, 1, 0, 0, 5, 1, 1]), .. groups];
         Assert.Contains(expected, Assert.Throws<RdbFormatException>(() => Load(RdbSamples.Framed(record), store)).Message);
     }
@@ -118,7 +118,7 @@ public sealed class StoreTypesRdbTests
     public void The_groups_of_a_stream_are_the_same_after_a_dump_and_a_load()
     {
         using var store = RandomStore.Create(9, 40);
-        using var loaded = new Store();
+        using var loaded = new Store(16, hashSeed: 0x5EED);
         Load(Dump(store, 4096, inParts: true, compress: true), loaded);
         for (var number = 0; number < 40; number++)
         {
@@ -132,9 +132,9 @@ public sealed class StoreTypesRdbTests
     [Fact]
     public void A_compact_sorted_set_that_is_out_of_order_is_put_in_order()
     {
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         Load(RdbSamples.Framed(RdbBytes.Key(17, "k", RdbBytes.Text(RdbBytes.Listpack("b", "2", "a", "1")))), store);
-        using var expected = new Store();
+        using var expected = new Store(16, hashSeed: 0x5EED);
         Load(RdbSamples.Framed(RdbBytes.Key(12, "k", RdbBytes.Text(RdbBytes.Ziplist("a", "1", "b", "2")))), expected);
         Assert.Equal(DataDigest.Of(expected), DataDigest.Of(store));
     }
@@ -168,7 +168,7 @@ public sealed class StoreTypesRdbTests
                 folder, "--enable-debug-command", "yes", "--hash-max-listpack-entries", limit, "--hash-max-listpack-value", limit, "--zset-max-listpack-entries", limit, "--zset-max-listpack-value", limit,
                 "--set-max-intset-entries", limit, "--list-max-listpack-size", limit == "2" ? "1" : "-5", "--list-compress-depth", "1");
             Assert.Equal("OK", redis.Cli("DEBUG", "RELOAD"));
-            using var loaded = new Store();
+            using var loaded = new Store(16, hashSeed: 0x5EED);
             Load(File.ReadAllBytes(Path.Combine(folder, "dump.rdb")), loaded);
             Assert.Equal(redis.Cli("DEBUG", "DIGEST"), DataDigest.Of(loaded));
             Same(store, loaded);
@@ -185,7 +185,7 @@ public sealed class StoreTypesRdbTests
             redis.Cli("SET", "new", "value");
             Assert.Equal("OK", redis.Cli("EVAL", $"return redis.call('RESTORE', 'known', 0, redis.call('DUMP', 'new'), '{option}', {value})", "0"));
             Assert.Equal("OK", redis.Cli("SAVE"));
-            using var store = new Store { NewEntryClock = use.NewClock };
+            using var store = new Store(16, hashSeed: 0x5EED) { NewEntryClock = use.NewClock };
             Load(File.ReadAllBytes(Path.Combine(redis.Folder, "dump.rdb")), store, use);
             var facts = use.FactsOf(store[0].Find("known"u8).AccessClock, RdbKeyFacts.None);
             Assert.InRange(Math.Max(facts.IdleSeconds, facts.Frequency), value, value + 60);

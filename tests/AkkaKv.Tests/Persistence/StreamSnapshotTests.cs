@@ -52,7 +52,7 @@ public sealed class StreamSnapshotTests
             Assert.Equal(0, store.SnapshotMemory);
         }
 
-        using var loaded = new Store();
+        using var loaded = new Store(16, hashSeed: 0x5EED);
         var reader = new RdbReader(new StoreLoader(loaded));
         reader.Feed(output.ToArray());
         reader.Complete();
@@ -66,7 +66,7 @@ public sealed class StreamSnapshotTests
     [Fact]
     public void Adding_to_a_large_stream_copies_one_node()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var stream = store[0].CreateStream("stream"u8);
         for (var i = 0; i < 20 * Entries; i++)
             Add(stream);
@@ -78,7 +78,7 @@ public sealed class StreamSnapshotTests
     [Fact]
     public void Acknowledging_one_of_many_deliveries_copies_that_one()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var groups = store[0].CreateStream("stream"u8).Groups;
         Assert.True(groups.TryCreate("group"u8, StreamId.Min, 0, out var group));
         var consumer = groups.CreateConsumer(group, "consumer"u8, 5);

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Access;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -121,7 +122,7 @@ public class SentinelSessionTests
         Assert.Equal(expected, NamePattern.Matches(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
-        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccess(SentinelPortTable.Value, password, users), _output);
+        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccess(SentinelPortTable.Value, password, users, SystemRandom.Instance), _output);
 
     private string Type(SentinelSession session, string request)
     {

@@ -73,6 +73,10 @@ internal sealed class ReplayHost : IServerControl, IReplicationControl, IReplica
     public string? Shutdown(ShutdownOptions options) => Unsupported;
 
     /// <inheritdoc/>
+    /// <remarks>Replies are discarded, so no password leaves this host.</remarks>
+    public void FillRandom(Span<byte> bytes) => bytes.Clear();
+
+    /// <inheritdoc/>
     public void Sleep(TimeSpan time)
     {
     }

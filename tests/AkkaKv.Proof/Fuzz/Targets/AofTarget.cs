@@ -98,7 +98,7 @@ internal sealed class AofTarget : IFuzzTarget
     {
         RandomAccess.SetLength(_file, 0);
         RandomAccess.Write(_file, input, 0);
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(store, new ServerSettings());
         try
         {

@@ -11,7 +11,7 @@ internal sealed class DumpTarget : IFuzzTarget
 
     private const long LeftMax = 1 << 20;
 
-    private readonly Store _store = new();
+    private readonly Store _store = new(16, hashSeed: 0x5EED);
     private readonly long _emptyMemory;
 
     public DumpTarget() => _emptyMemory = _store.UsedMemory;

@@ -50,7 +50,7 @@ internal sealed class RdbTarget : IFuzzTarget
     private static string? Load(byte[] input, int split, out byte[]? again)
     {
         again = null;
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         try
         {
             var reader = new RdbReader(new StoreLoader(store), Limits);

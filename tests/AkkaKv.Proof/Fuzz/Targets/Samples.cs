@@ -21,7 +21,7 @@ internal static class Samples
     /// <summary>Values of every type; which ones decides <paramref name="random"/>.</summary>
     public static Store Store(Random random)
     {
-        var store = new Store();
+        var store = new Store(16, hashSeed: 0x5EED);
         Database database = store[0];
         int size = random.Next(16) == 0 ? random.Next(130, 600) : random.Next(1, 8);
         database.SetString(Bytes("string"), Text(random), random.Next(2) == 0 ? Database.NoExpiry : FarAway);

@@ -144,6 +144,8 @@ internal sealed class FakeServer : IServerControl
 
     public void RequestTurn() => TurnsRequested++;
 
+    public void FillRandom(Span<byte> bytes) => Random.Shared.NextBytes(bytes);
+
     public void Sleep(TimeSpan time)
     {
         Slept += time;

@@ -18,7 +18,7 @@ internal sealed class TestNode : IDisposable
     public TestNode(ServerSettings? settings = null, Store? store = null)
     {
         Settings = settings ?? new ServerSettings();
-        Store = store ?? new Store(Settings.Databases);
+        Store = store ?? new Store(Settings.Databases, hashSeed: 0x5EED);
         Engine = new CommandEngine(Store, Settings, Server, Replication, Replication, randomSeed: 42);
         Server.MeasureConnections = MeasureConnections;
     }

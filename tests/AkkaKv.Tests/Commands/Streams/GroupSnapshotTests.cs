@@ -126,7 +126,7 @@ public sealed class GroupSnapshotTests
             }
 
             _snapshot.Dispose();
-            using var loaded = new Store();
+            using var loaded = new Store(16, hashSeed: 0x5EED);
             var reader = new RdbReader(new StoreLoader(loaded));
             reader.Feed(_output.ToArray());
             reader.Complete();

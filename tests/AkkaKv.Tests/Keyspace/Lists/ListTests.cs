@@ -97,7 +97,7 @@ public sealed class ListTests
     [InlineData(-5, 65536)]
     public void A_node_holds_the_bytes_that_list_max_listpack_size_allows(int setting, int bytes)
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         store.Limits.ListMaxListpackSize = setting;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 20_000; i++)
@@ -112,7 +112,7 @@ public sealed class ListTests
     [Fact]
     public void A_node_holds_as_many_elements_as_a_positive_list_max_listpack_size_says()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         store.Limits.ListMaxListpackSize = 10;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 95; i++)

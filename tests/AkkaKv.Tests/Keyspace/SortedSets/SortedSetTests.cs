@@ -81,7 +81,7 @@ public sealed class SortedSetTests
     [Fact]
     public void A_compact_sorted_set_becomes_large_beyond_the_limits_and_stays_so()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         var database = store[0];
         var editor = database.CreateSortedSet("k"u8);
         for (var i = 0; i < 128; i++)
@@ -103,7 +103,7 @@ public sealed class SortedSetTests
     [Fact]
     public void A_compact_one_does_not_outgrow_the_longest_value_whatever_its_limits_allow()
     {
-        using var store = new Store(1);
+        using var store = new Store(1, hashSeed: 0x5EED);
         store.Limits.ZsetMaxListpackValue = long.MaxValue;
         var member = GC.AllocateUninitializedArray<byte>((Database.MaxLength / 2) + 1);
         var editor = store[0].CreateSortedSet("k"u8);
@@ -121,7 +121,7 @@ public sealed class SortedSetTests
     {
         foreach (var packedEntries in (long[])[128, 2])
         {
-            using var store = new Store(1);
+            using var store = new Store(1, hashSeed: 0x5EED);
             store.Limits.ZsetMaxListpackEntries = packedEntries;
             var editor = store[0].CreateSortedSet("k"u8);
             foreach (var member in (string[])["a", "b", "bb", "c", "d"])

@@ -140,7 +140,7 @@ public sealed class AofDamageTests : IDisposable
     {
         using var file = File.OpenHandle(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         RandomAccess.Write(file, bytes, 0);
-        using var store = new Store();
+        using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(store, new ServerSettings()) { VerifiesChecksums = verifies };
         var end = replay.Run(file, 0, bytes.Length);
         return new Loaded(end, DataDigest.Of(store), replay.Place);

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaKv.Actors.DataNode;
+namespace AkkaKv.Platform;
 
 /// <summary>Processor time of single threads.</summary>
 internal static unsafe partial class ThreadTime

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaKv.Actors.Composition;
+namespace AkkaKv.Platform;
 
 /// <summary>
 /// How much memory the process occupies. .NET opens a file of /proc for every such question, and throws when no descriptor is free; here the file stays open.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaKv.Actors.Composition;
+namespace AkkaKv.Platform;
 
 /// <summary>The machine's physical memory, which Redis reports as <c>total_system_memory</c> inside a container, too.</summary>
 internal static class MachineMemory

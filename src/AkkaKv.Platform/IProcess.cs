@@ -1,0 +1,34 @@
+namespace AkkaKv.Platform;
+
+/// <summary>What the operating system and the runtime say about a node's process. INFO shows it, so it is part of the bytes that a node sends. Safe from any thread.</summary>
+public interface IProcess
+{
+    /// <summary>What does not change while the process runs.</summary>
+    ProcessIdentity Identity { get; }
+
+    /// <summary>How many garbage collections there were, and for how long they have stopped all threads. Cheap to read.</summary>
+    (long Count, TimeSpan Pauses) Collections { get; }
+
+    /// <summary>The processor time that the calling thread has used, in nanoseconds; 0 if the system does not tell. It costs a system call.</summary>
+    long ThreadProcessorNanoseconds { get; }
+
+    /// <summary>Measures memory and processor time. It costs several system calls.</summary>
+    ProcessUsage MeasureUsage();
+
+    /// <summary>Raises the limit of open files (<c>ulimit -n</c>) as far as the system allows. Returns <paramref name="wanted"/>, or the limit if that is lower.</summary>
+    long RaiseOpenFileLimit(long wanted);
+}
+
+/// <summary>What does not change while a process runs.</summary>
+/// <param name="Id">The process id.</param>
+/// <param name="Executable">The executable's path; empty if it is unknown.</param>
+/// <param name="OperatingSystem">The system's name, release and architecture.</param>
+/// <param name="MachineMemoryBytes">The machine's physical memory.</param>
+public sealed record ProcessIdentity(int Id, string Executable, string OperatingSystem, long MachineMemoryBytes);
+
+/// <summary>What a process uses.</summary>
+/// <param name="ResidentBytes">Resident memory.</param>
+/// <param name="ManagedBytes">The managed heap.</param>
+/// <param name="UserTime">Processor time in user mode.</param>
+/// <param name="SystemTime">Processor time in the kernel.</param>
+public readonly record struct ProcessUsage(long ResidentBytes, long ManagedBytes, TimeSpan UserTime, TimeSpan SystemTime);

@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Platform;
+
+/// <summary>The process that this code runs in.</summary>
+public sealed partial class SystemProcess : IProcess
+{
+    /// <summary>RLIMIT_NOFILE.</summary>
+    private const int OpenFiles = 7;
+
+    private SystemProcess()
+    {
+    }
+
+    /// <summary>The only one.</summary>
+    public static SystemProcess Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public ProcessIdentity Identity => field ??= new(
+        Environment.ProcessId,
+        Environment.ProcessPath ?? "",
+        $"{RuntimeInformation.OSDescription} {RuntimeInformation.OSArchitecture}",
+        MachineMemory.TotalBytes);
+
+    /// <inheritdoc/>
+    public (long Count, TimeSpan Pauses) Collections => (GC.CollectionCount(0), GC.GetTotalPauseDuration());
+
+    /// <inheritdoc/>
+    public long ThreadProcessorNanoseconds => ThreadTime.OfThisThread();
+
+    /// <inheritdoc/>
+    public ProcessUsage MeasureUsage()
+    {
+        var processor = Environment.CpuUsage;
+        return new(ProcessMemory.ResidentBytes, GC.GetTotalMemory(forceFullCollection: false), processor.UserTime, processor.PrivilegedTime);
+    }
+
+    /// <inheritdoc/>
+    public long RaiseOpenFileLimit(long wanted)
+    {
+        ProcessMemory.Prepare();
+        var needed = (ulong)wanted;
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || GetLimit(OpenFiles, out var limit) != 0 || limit.Current >= needed)
+            return wanted;
+        if (SetLimit(OpenFiles, new Limit(needed, Math.Max(needed, limit.Max))) == 0)
+            return wanted;
+        return (long)Math.Min(SetLimit(OpenFiles, limit with { Current = limit.Max }) == 0 ? limit.Max : limit.Current, needed);
+    }
+
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimit(int resource, out Limit limit);
+
+    [LibraryImport("libc", EntryPoint = "setrlimit")]
+    private static partial int SetLimit(int resource, in Limit limit);
+
+    /// <summary>The limit in force, and up to where the process may raise it (struct rlimit).</summary>
+    private readonly record struct Limit(ulong Current, ulong Max);
+}
