@@ -234,7 +234,7 @@ internal sealed class ServerControl(
     {
         try
         {
-            textOrError = File.ReadAllText(path, Encoding.Latin1);
+            textOrError = machine.Disk.ReadAllText(path, Encoding.Latin1);
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -310,19 +310,8 @@ internal sealed class SlotTransfer : IKeyspaceWork
             return;
         }
 
-        // Not on this thread, which is the keyspace's.
-        _ = Task.Run(async () =>
-        {
-            try
-            {
-                var connected = await Connector.ConnectAsync(master.Host, master.Port, _host.Tls()).ConfigureAwait(false);
-                _host.Keyspace.Post(new Connected(this, new MoveLink(connected, _host.Traffic, GoOn)));
-            }
-            catch (Exception problem) when (Connector.IsFailure(problem))
-            {
-                _host.Keyspace.Post(new NotConnected(this, problem.Message));
-            }
-        });
+        _host.Machine.Network.Connect(new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(
+            result.IsConnected ? new Connected(this, new MoveLink(result.Socket, _host.Traffic, GoOn)) : new NotConnected(this, result.Error.Message)));
     }
 
     private void OnConnected(MoveLink link)
