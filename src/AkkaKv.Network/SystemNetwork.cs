@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
@@ -14,6 +15,9 @@ public sealed class SystemNetwork : INetwork
 
     /// <summary>The only one.</summary>
     public static SystemNetwork Instance { get; } = new();
+
+    /// <inheritdoc/>
+    public long LongestStallMs => EpollLoop.LongestRoundMs;
 
     /// <inheritdoc/>
     public void Connect(ConnectRequest request, Action<ConnectResult> done) => Report(() => ConnectAsync(request), done);

@@ -1,6 +1,5 @@
 using System.Collections;
 using Akka.Actor;
-using Akka.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
@@ -9,41 +8,39 @@ namespace AkkaKv.Actors.Cluster;
 /// started again is let in only when the others have agreed that its former process is gone, which may take ten seconds, and it can be the master long before.
 /// </summary>
 /// <param name="context">The actor that speaks to them.</param>
-internal sealed class SentinelVoices(IActorContext context) : IEnumerable<ActorSelection>
+internal sealed class SentinelVoices(IActorContext context) : IEnumerable<ICanTell>
 {
-    private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(context.System);
-    private readonly Dictionary<Address, ActorSelection> _sentinels = [];
+    private readonly IMembership _membership = context.GetMembership();
+    private readonly Dictionary<Address, ICanTell> _sentinels = [];
+    private IDisposable? _subscription;
 
     /// <summary>Begins to listen to membership; its events are to be given to <see cref="Observe"/>.</summary>
     public void Subscribe()
     {
         // A seed node with other roles has no such actor, and does not hear it.
-        foreach (var seed in _cluster.Settings.SeedNodes)
-            _sentinels[seed] = VoiceAt(seed);
-        _cluster.Subscribe(context.Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        foreach (var seed in _membership.Seeds)
+            _sentinels[seed] = _membership.At(seed, "sentinel");
+        _subscription = _membership.Subscribe(context.Self);
     }
 
     /// <summary>Listens no longer.</summary>
-    public void Unsubscribe() => _cluster.Unsubscribe(context.Self);
+    public void Unsubscribe() => _subscription?.Dispose();
 
     /// <summary>A member comes or goes; true if it is a sentinel that was not known.</summary>
-    public bool Observe(ClusterEvent.IMemberEvent e)
+    public bool Observe(ClusterMember member)
     {
-        var address = e.Member.Address;
-        if (e is ClusterEvent.MemberRemoved or ClusterEvent.MemberExited or ClusterEvent.MemberLeft)
+        var address = member.Address;
+        if (member.Status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)
         {
-            if (!_cluster.Settings.SeedNodes.Contains(address))
+            if (!_membership.Seeds.Contains(address))
                 _sentinels.Remove(address);
             return false;
         }
-        return e.Member.Roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(address, VoiceAt(address));
+        return member.Roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(address, _membership.At(address, "sentinel"));
     }
 
     /// <inheritdoc/>
-    public IEnumerator<ActorSelection> GetEnumerator() => _sentinels.Values.GetEnumerator();
+    public IEnumerator<ICanTell> GetEnumerator() => _sentinels.Values.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
-
-    private ActorSelection VoiceAt(Address address) =>
-        address.Equals(_cluster.SelfAddress) ? context.ActorSelection("/user/sentinel") : context.ActorSelection(new RootActorPath(address) / "user" / "sentinel");
 }

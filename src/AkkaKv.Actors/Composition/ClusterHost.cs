@@ -153,7 +153,7 @@ internal sealed class ClusterHost(NodeSettings settings, Config akka, ILoggerFac
             _lease = system.ActorOf(LeaseActor.Props(settings, fence), "lease");
         if (settings.Has(RoleSet.Sentinel))
         {
-            _sentinel = system.ActorOf(SentinelActor.Props(settings, tls, new TrafficCounters(), Shutdown), "sentinel");
+            _sentinel = system.ActorOf(SentinelActor.Props(system.GetMachine(), settings, tls, new TrafficCounters(), Shutdown), "sentinel");
             SentinelEndPoint = await PortOpening.ListenAsync(_sentinel, "akkakv.sentinel").ConfigureAwait(false);
         }
 
@@ -162,7 +162,7 @@ internal sealed class ClusterHost(NodeSettings settings, Config akka, ILoggerFac
         system.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembers(), _memory)), "seeds");
         if (settings.FoundShards is { } found && settings.Has(RoleSet.Data))
             _place = system.ActorOf(PlaceActor.Props(settings, found, actors.Keyspace, PlaceChanged), "place");
-        _node = system.ActorOf(NodeActor.Props(Announcement(), actors.Keyspace, _sentinel, actors.Router, settings, _memory), "node");
+        _node = system.ActorOf(NodeActor.Props(system.GetMachine(), Announcement(), actors.Keyspace, _sentinel, actors.Router, settings, _memory), "node");
         if (settings.Has(RoleSet.Data))
             system.ActorOf(PulseActor.Props(settings, actors.Keyspace), "pulse");
     }

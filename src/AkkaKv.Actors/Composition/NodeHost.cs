@@ -263,7 +263,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
         }
         else if (settings.Has(RoleSet.Sentinel))
         {
-            sentinel = system.ActorOf(SentinelActor.Props(settings, tls, new TrafficCounters(), () => _ = StopAsync()), "sentinel");
+            sentinel = system.ActorOf(SentinelActor.Props(system.GetMachine(), settings, tls, new TrafficCounters(), () => _ = StopAsync()), "sentinel");
             await Listen(sentinel, "akkakv.sentinel").ConfigureAwait(false);
         }
 

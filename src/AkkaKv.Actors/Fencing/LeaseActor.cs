@@ -1,14 +1,11 @@
-using System.Net;
-using System.Net.NetworkInformation;
-using System.Net.Sockets;
 using Akka;
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Commands.Host;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -24,6 +21,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
+    private readonly Machine _machine = Context.GetMachine();
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly NodeSettings _settings;
     private readonly Fence _fence;
@@ -32,14 +30,14 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     private bool _isDirect;
     private long? _firstAwaitedSince;
     private WriteRight _right = WriteRight.Granted;
-    private readonly Queue<ActorSelection> _notAsked = new();
+    private readonly Queue<ICanTell> _notAsked = new();
     private IActorRef? _leaving;
 
     public LeaseActor(NodeSettings settings, Fence fence)
     {
         _settings = settings;
         _fence = fence;
-        Receive<ClusterEvent.IMemberEvent>(OnMember);
+        Receive<ClusterMember>(OnMember);
         Receive<ReignChanged>(_ => OnReignChanged());
         Receive<LeaseGrant>(OnGrant);
         Receive<Due>(_ => Ask());
@@ -56,7 +54,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <summary>How to make one.</summary>
     public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence));
 
-    private static long Now => LeaseClock.NowMs;
+    private long Now => _machine.Clock.LeaseMs;
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -66,7 +64,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _fence.ReignChanged = () => self.Tell(ReignChanged.Instance, ActorRefs.NoSender);
         _fence.Establish = () => self.Tell(Establish.Instance, ActorRefs.NoSender);
         _fence.MakeRoom = () => self.Tell(MakeRoom.Instance, ActorRefs.NoSender);
-        IsOwnAddress(_settings.Gateway).PipeTo(Self, Self, isDirect => new Reachable(isDirect));
+        CheckDirectness(self);
         (_term, _lease) = _fence.KeptLease;
         OnReignChanged();
         Ask();
@@ -79,9 +77,9 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _sentinels.Unsubscribe();
     }
 
-    private void OnMember(ClusterEvent.IMemberEvent e)
+    private void OnMember(ClusterMember member)
     {
-        if (!_sentinels.Observe(e))
+        if (!_sentinels.Observe(member))
             return;
         _lease?.AskSoon(Now);
         Ask();
@@ -214,7 +212,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _right = right;
 
         // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile, and the lease would not be renewed.
-        ThreadPool.UnsafeQueueUserWorkItem(static fence => fence.RightChanged(), _fence, preferLocal: false);
+        _machine.Workers.Run(() => _fence.RightChanged());
     }
 
     private void TellSentinels(LeaseMessage message)
@@ -223,21 +221,12 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
             sentinel.Tell(message, Self);
     }
 
-    /// <summary>Whether what others connect to is a port of this process on this host, and no proxy's or translator's.</summary>
-    private static async Task<bool> IsOwnAddress(GatewaySettings gateway)
+    /// <summary>Finds out whether others connect to a port of this process on this host, and not to a proxy or an address translator.</summary>
+    private void CheckDirectness(IActorRef self)
     {
-        if (gateway.AnnouncePort != 0 && gateway.AnnouncePort != gateway.Port && gateway.AnnouncePort != gateway.TlsPort)
-            return false;
-        try
-        {
-            var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(address => address.Address).ToHashSet();
-            var announced = await Dns.GetHostAddressesAsync(gateway.ReachableHost).ConfigureAwait(false);
-            return announced.Length > 0 && announced.All(own.Contains);
-        }
-        catch (Exception problem) when (problem is SocketException or NetworkInformationException)
-        {
-            return false;
-        }
+        var gateway = _settings.Gateway;
+        if (gateway.AnnouncePort == 0 || gateway.AnnouncePort == gateway.Port || gateway.AnnouncePort == gateway.TlsPort)
+            _machine.Network.IsOwnHost(gateway.ReachableHost, isOwn => self.Tell(new Reachable(isOwn), self));
     }
 
     private sealed record Reachable(bool IsDirect);

@@ -1,8 +1,9 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -15,6 +16,7 @@ namespace AkkaKv.Actors.Identity;
 /// </summary>
 internal sealed class ClusterMemory
 {
+    private readonly Machine _machine;
     private readonly ClusterRecordFile _file;
     private readonly DataWitness? _witness;
     private readonly ClusterIdChoice? _choice;
@@ -22,14 +24,16 @@ internal sealed class ClusterMemory
     private ILoggingAdapter _log = NoLogger.Instance;
     private IActorRef _owner = ActorRefs.Nobody;
     private ClusterRecord _durable;
-    private Task? _writing;
+    private bool _isWriting;
+    private volatile bool _isFileBusy;
     private bool _isFailing;
     private long _refusedVersion;
 
     /// <summary>Reads the process's record.</summary>
     /// <exception cref="Composition.NodeStartException">The file is damaged or cannot be read.</exception>
-    public ClusterMemory(NodeSettings settings)
+    public ClusterMemory(NodeSettings settings, Machine machine)
     {
+        _machine = machine;
         _file = new ClusterRecordFile(settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
         _hasShards = settings.HasShards;
@@ -56,10 +60,10 @@ internal sealed class ClusterMemory
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
     /// <summary>The node's actor has started. It gets a <see cref="Written"/> for each write.</summary>
-    public void Attach(IActorRef owner, ILoggingAdapter log) => (_owner, _log, _writing) = (owner, log, null);
+    public void Attach(IActorRef owner, ILoggingAdapter log) => (_owner, _log) = (owner, log);
 
     /// <summary>The node's actor stops. The directory may be put aside next, or opened by the next incarnation.</summary>
-    public void Detach() => _writing?.Wait();
+    public void Detach() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
     /// <summary>The announcement with what this process remembers.</summary>
     public NodeAnnouncement Describe(NodeAnnouncement self) =>
@@ -133,7 +137,7 @@ internal sealed class ClusterMemory
     /// <summary>A write has ended. After a failure the next <see cref="Tick"/> tries again.</summary>
     public void OnWritten(Written written)
     {
-        _writing = null;
+        _isWriting = false;
         if (!Succeeded(written.Problem))
             return;
         _durable = written.Record;
@@ -174,8 +178,8 @@ internal sealed class ClusterMemory
     /// <summary>The one write that is waited for: if this sentinel forgot an id that it has told, it could create a second one.</summary>
     private void Create()
     {
-        var record = Record with { ClusterId = RandomNumberGenerator.GetHexString(ClusterIds.Length, lowercase: true) };
-        if (_writing is not null || !Succeeded(_file.Write(record)))
+        var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length) };
+        if (_isWriting || !Succeeded(_file.Write(record)))
             return;
         _durable = Record = record;
         _log.Info("The cluster id is {0}, created now because no sentinel and no data node has one", record.ClusterId);
@@ -183,10 +187,16 @@ internal sealed class ClusterMemory
 
     private void Save()
     {
-        if (_writing is not null || ReferenceEquals(Record, _durable))
+        if (_isWriting || ReferenceEquals(Record, _durable))
             return;
         var (record, owner) = (Record, _owner);
-        _writing = Task.Run(() => owner.Tell(new Written(record, _file.Write(record)), ActorRefs.NoSender));
+        _isWriting = _isFileBusy = true;
+        _machine.Workers.Run(() =>
+        {
+            var problem = _file.Write(record);
+            _isFileBusy = false;
+            owner.Tell(new Written(record, problem), ActorRefs.NoSender);
+        });
     }
 
     private bool Succeeded(string? problem)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 
 namespace AkkaKv.Actors.Node;
 
@@ -9,21 +8,21 @@ namespace AkkaKv.Actors.Node;
 /// </summary>
 internal sealed class ClusterNodes
 {
-    private readonly Dictionary<Address, (UniqueAddress Incarnation, string[] Roles)> _nodes = [];
+    private readonly Dictionary<Address, (long Uid, string[] Roles)> _nodes = [];
 
     /// <summary>Where those with a role are.</summary>
     public IEnumerable<Address> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
 
     /// <summary>A node is in the cluster; false if that was known.</summary>
-    public bool Add(UniqueAddress node, IEnumerable<string> roles)
+    public bool Add(Address node, long uid, IEnumerable<string> roles)
     {
-        if (_nodes.TryGetValue(node.Address, out var known) && known.Incarnation.Equals(node))
+        if (_nodes.TryGetValue(node, out var known) && known.Uid == uid)
             return false;
-        _nodes[node.Address] = (node, [.. roles]);
+        _nodes[node] = (uid, [.. roles]);
         return true;
     }
 
     /// <summary>A node is gone; false if another one has taken its place, or it was not known.</summary>
-    public bool Remove(UniqueAddress node) =>
-        _nodes.TryGetValue(node.Address, out var known) && known.Incarnation.Equals(node) && _nodes.Remove(node.Address);
+    public bool Remove(Address node, long uid) =>
+        _nodes.TryGetValue(node, out var known) && known.Uid == uid && _nodes.Remove(node);
 }

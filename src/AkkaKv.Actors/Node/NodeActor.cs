@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
@@ -7,7 +6,8 @@ using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Identity;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Network;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -34,7 +34,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private readonly NodeAnnouncement _self;
     private readonly ILoggingAdapter _log = Context.GetActorLog();
-    private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
+    private readonly Machine _machine = Context.GetMachine();
+    private readonly IMembership _cluster = Context.GetMembership();
     private readonly ClusterNodes _members = new();
     private readonly IActorRef _keyspace;
     private readonly IActorRef _sentinel;
@@ -43,6 +44,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly Dictionary<Address, PublishWindow> _published = [];
     private readonly ClusterMemory? _memory;
     private readonly RejoinMemory _rejoin;
+    private IDisposable? _subscription;
     private ClusterRemembered? _remembered;
     private ClusterView _shards;
     private DataNodeStatus? _status;
@@ -57,13 +59,13 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="rejoin">What the node knew before it rejoined.</param>
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinMemory rejoin)
     {
-        _memory = MemoryOf(settings);
+        _memory = MemoryOf(settings, _machine);
         (_rejoin, _shards) = (rejoin, rejoin.Shards);
         _self = self;
         _keyspace = keyspace;
         _sentinel = sentinel;
         _router = router;
-        Receive<ClusterEvent.IMemberEvent>(OnMember);
+        Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<ClusterMemory.Written>(OnWritten);
         Receive<SlotMapAsked>(_ => OnMapAsked());
@@ -90,29 +92,29 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>How to make one; see the constructor.</summary>
     /// <exception cref="NodeStartException">What the node remembers of its cluster cannot be read.</exception>
-    public static Props Props(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinMemory? rejoin = null)
+    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinMemory? rejoin = null)
     {
         // Here a damaged file ends the start, and not only the actor.
-        _ = MemoryOf(settings);
+        _ = MemoryOf(settings, machine);
         return Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
     }
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        _subscription = _cluster.Subscribe(Self);
         Timers.StartPeriodicTimer(nameof(Repeat), Repeat.Instance, RepeatInterval);
         _memory?.Attach(Self, _log);
         ShareMemory();
         TellSeeds(Announcement);
         if (_self.Knows is not null && !_keyspace.IsNobody())
-            Self.Tell(new SettingsExchange.Look(Self));
+            Self.Tell(new SettingsExchange.Look(Self, _machine.Clock));
     }
 
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _cluster.Unsubscribe(Self);
+        _subscription?.Dispose();
         _memory?.Detach();
     }
 
@@ -120,34 +122,35 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message) =>
         (message is NodeMessage and not NodeAnnouncement && IsForeign(Sender.Path.Address)) || base.AroundReceive(receive, message);
 
-    private static ClusterMemory? MemoryOf(NodeSettings? settings) => settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel)) ? new ClusterMemory(settings) : null;
+    private static ClusterMemory? MemoryOf(NodeSettings? settings, Machine machine) =>
+        settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel)) ? new ClusterMemory(settings, machine) : null;
 
-    private void OnMember(ClusterEvent.IMemberEvent e)
+    private void OnMember(ClusterMember member)
     {
-        var address = e.Member.Address;
+        var address = member.Address;
         if (address.Equals(_cluster.SelfAddress))
         {
-            _isLeaving |= e.Member.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down or MemberStatus.Removed;
+            _isLeaving |= member.Status is ClusterMemberStatus.Leaving or ClusterMemberStatus.Exiting or ClusterMemberStatus.Down or ClusterMemberStatus.Removed;
             return;
         }
-        if (e is ClusterEvent.MemberRemoved)
+        if (member.Status == ClusterMemberStatus.Removed)
         {
             _shardsOfMembers.Remove(address);
             _published.Remove(address);
             _memory?.Forget(address);
 
             // Who leaves sees all others go.
-            if (_members.Remove(e.Member.UniqueAddress) && !_isLeaving)
+            if (_members.Remove(address, member.Uid) && !_isLeaving)
                 _log.Info("Node {0} has left the cluster", address);
             return;
         }
-        if (e.Member.Status is MemberStatus.Down or MemberStatus.Exiting || !_members.Add(e.Member.UniqueAddress, e.Member.Roles))
+        if (member.Status is ClusterMemberStatus.Down or ClusterMemberStatus.Exiting || !_members.Add(address, member.Uid, member.Roles))
             return;
-        _log.Info("Node {0} with roles {1} is in the cluster", address, string.Join(", ", e.Member.Roles));
+        _log.Info("Node {0} with roles {1} is in the cluster", address, string.Join(", ", member.Roles));
 
         // The one before it at this address may have had another place.
         _shardsOfMembers.Remove(address);
-        if (!e.Member.Roles.Contains(RoleNames.Sentinel))
+        if (!member.Roles.Contains(RoleNames.Sentinel))
             return;
         Tell(address, Announcement);
         if (_status is not null)
@@ -194,11 +197,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         if (!looked.AreWanted)
             return;
-        Timers.StartSingleTimer(nameof(SettingsExchange), new SettingsExchange.Look(Self), SettingsInterval);
+        Timers.StartSingleTimer(nameof(SettingsExchange), new SettingsExchange.Look(Self, _machine.Clock), SettingsInterval);
         if (_shards.Map is null)
             return;
         Address[] others = [.. _members.With(RoleNames.Data)];
-        Random.Shared.Shuffle(others);
+        _machine.Random.Shuffle(others.AsSpan());
         var question = Announcement with { AsksForSettings = true };
         foreach (var address in others.Take(AskedForSettingsMax))
             Tell(address, question);
@@ -214,7 +217,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         if (_memory is { } memory)
         {
-            memory.Hear(announcement, Sender.Path.Address, Environment.TickCount64);
+            memory.Hear(announcement, Sender.Path.Address, _machine.Clock.MonotonicMs);
             ShareMemory();
 
             // So a data node learns the id, or that it has come to the wrong cluster. Sentinels announce themselves to each other anyway.
@@ -243,7 +246,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _shards = _rejoin.Shards = view;
             _keyspace.Tell(view, Self);
             if (isFirstMap)
-                _keyspace.Tell(new SettingsExchange.Look(Self), Self);
+                _keyspace.Tell(new SettingsExchange.Look(Self, _machine.Clock), Self);
             _router.Tell(view, Self);
         }
 
@@ -384,8 +387,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         else if (change.Host == _self.Host)
             _keyspace.Tell(new MasterHeard(change, IsSelf: true), Self);
         else
-            Addresses.AreSameHost(change.Host, _self.Host, NamePatience).PipeTo(_keyspace, Self, same => new MasterHeard(change, same));
+            LookUp(change, Self);
     }
+
+    private void LookUp(MasterChanged change, IActorRef self) =>
+        _machine.Network.AreSameHost(change.Host, _self.Host, NamePatience, same => _keyspace.Tell(new MasterHeard(change, same), self));
 
     /// <summary>The sentinels see by it that the node is there. Nobody else is told: in a large cluster that would be too much.</summary>
     private void OnRepeat()
@@ -393,8 +399,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         WatchPublished();
         if (_memory is { } memory)
         {
-            memory.Hear(Announcement, _cluster.SelfAddress, Environment.TickCount64);
-            memory.Tick(_shards.Map is not null, Environment.TickCount64);
+            memory.Hear(Announcement, _cluster.SelfAddress, _machine.Clock.MonotonicMs);
+            memory.Tick(_shards.Map is not null, _machine.Clock.MonotonicMs);
             ShareMemory();
 
             // The sentinel's actor may have been restarted.
@@ -419,7 +425,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         var isSpare = _self.Knows is not null && _self.MasterName.Length == 0 && _router.IsNobody() && _sentinel.IsNobody();
         if (isSpare || _isLeaving || _members.With(RoleNames.Sentinel).Any())
             return;
-        foreach (var seed in _cluster.Settings.SeedNodes.Where(seed => !seed.Equals(_cluster.SelfAddress)))
+        foreach (var seed in _cluster.Seeds.Where(seed => !seed.Equals(_cluster.SelfAddress)))
             Tell(seed, message);
     }
 
@@ -459,7 +465,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             VoiceOf(address).Tell(message, Self);
     }
 
-    private static ActorSelection VoiceOf(Address address) => Context.ActorSelection(new RootActorPath(address) / "user" / "node");
+    private ICanTell VoiceOf(Address address) => _cluster.At(address, "node");
 
     private static bool IsLocal(IActorRef sender) => sender.Path.Address.HasLocalScope;
 

@@ -1,10 +1,11 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -28,6 +29,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     private const int AskedNodesMax = 8;
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
+    private readonly Machine _machine = Context.GetMachine();
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly NodeSettings _settings;
     private readonly FoundShards _shards;
@@ -43,7 +45,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     public PlaceActor(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed)
     {
         (_settings, _shards, _keyspace, _changed) = (settings, shards, keyspace, changed);
-        Receive<ClusterEvent.IMemberEvent>(e => _sentinels.Observe(e));
+        Receive<ClusterMember>(e => _sentinels.Observe(e));
         Receive<PlaceTold>(OnTold);
         Receive<PlaceChosen>(chosen => Timers.StartSingleTimer(nameof(PlaceChosen), new Answered(chosen.Place), AnswerTime));
         Receive<Answered>(answered => Take(answered.Place, isWanted: true));
@@ -57,7 +59,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _machine.Clock.MonotonicMs;
 
     /// <summary>How to make one.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -146,9 +148,11 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
 
     private void AskOtherDataNodes(LeaveAsked asked)
     {
-        var cluster = Akka.Cluster.Cluster.Get(Context.System);
-        foreach (var member in cluster.State.Members.Where(member => member.HasRole(RoleNames.Data) && !member.Address.Equals(cluster.SelfAddress)).Shuffle().Take(AskedNodesMax))
-            Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(asked, Self);
+        var membership = Context.GetMembership();
+        ClusterMember[] others = [.. membership.Members.Where(member => member.Roles.Contains(RoleNames.Data) && !member.Address.Equals(membership.SelfAddress))];
+        _machine.Random.Shuffle(others.AsSpan());
+        foreach (var member in others.Take(AskedNodesMax))
+            membership.At(member.Address, Self.Path.Name).Tell(asked, Self);
     }
 
     /// <summary>Another data node hears no sentinel, and asks whether anything is left that could take its slots.</summary>
@@ -208,5 +212,5 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
 internal sealed record PlaceChosen(PlaceTold Place);
 
 /// <summary>The node is told to stop. Answered with a <see cref="LeaveVerdict"/> when it may; never with <see cref="LeaveVerdict.Stay"/>.</summary>
-/// <param name="SinceMs">When it was told, by <see cref="Environment.TickCount64"/>.</param>
+/// <param name="SinceMs">When it was told, by <see cref="IClock.MonotonicMs"/>.</param>
 internal sealed record AskToLeave(long SinceMs);

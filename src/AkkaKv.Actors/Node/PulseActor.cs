@@ -1,10 +1,9 @@
 using Akka.Actor;
-using Akka.Cluster;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Network.Io;
+using AkkaKv.Node;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
@@ -18,6 +17,7 @@ internal sealed class PulseActor : HandlerActor
     /// <summary>What takes less is over before a sentinel misses anything.</summary>
     private const long WorthSayingMs = 100;
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly KeyspaceProbe _probe;
     private readonly GatewaySettings _gateway;
@@ -27,8 +27,8 @@ internal sealed class PulseActor : HandlerActor
     public PulseActor(NodeSettings settings, IActorRef keyspace)
     {
         (_gateway, _interval) = (settings.Gateway, settings.Cluster.PulseInterval);
-        _probe = new KeyspaceProbe(keyspace.AsMailbox(), Context.GetMachine().Workers);
-        Receive<ClusterEvent.IMemberEvent>(e => _sentinels.Observe(e));
+        _probe = new KeyspaceProbe(keyspace.AsMailbox(), _machine.Workers);
+        Receive<ClusterMember>(e => _sentinels.Observe(e));
         Receive<KeyspaceAtWork>(TellSentinels);
     }
 
@@ -53,7 +53,7 @@ internal sealed class PulseActor : HandlerActor
     /// <summary>On the scheduler's thread: while all is well nobody is woken to see that.</summary>
     private void Look(IActorRef self)
     {
-        var forMs = Math.Max(_probe.Look(Environment.TickCount64), EpollLoop.LongestRoundMs);
+        var forMs = Math.Max(_probe.Look(_machine.Clock.MonotonicMs), _machine.Network.LongestStallMs);
         if (forMs >= WorthSayingMs)
             self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
     }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands.Cluster;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Node;
 
@@ -10,11 +11,12 @@ internal static class SettingsExchange
 {
     /// <summary>Asks the keyspace whether it still wants them; answered with <see cref="Looked"/>.</summary>
     /// <param name="Node">The node's actor.</param>
-    public sealed record Look(IActorRef Node) : IKeyspaceWork
+    /// <param name="Clock">The time.</param>
+    public sealed record Look(IActorRef Node, IClock Clock) : IKeyspaceWork
     {
         /// <inheritdoc/>
         public void Execute(KeyspaceTurn turn) =>
-            Node.Tell(new Looked(turn.Engine.Cluster?.SettingsWait?.Look(turn.Engine, Environment.TickCount64) == true), ActorRefs.NoSender);
+            Node.Tell(new Looked(turn.Engine.Cluster?.SettingsWait?.Look(turn.Engine, Clock.MonotonicMs) == true), ActorRefs.NoSender);
     }
 
     /// <summary>The answer to <see cref="Look"/>.</summary>

@@ -11,9 +11,9 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="wanted">How large the shards are to be.</param>
 /// <param name="masters">The watched masters.</param>
-/// <param name="context">Finds the nodes' actors.</param>
+/// <param name="membership">Finds the nodes' actors.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, SentinelMasters masters, IActorRefFactory context, ILoggingAdapter log) : IPlaceEffects
+internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, SentinelMasters masters, IMembership membership, ILoggingAdapter log) : IPlaceEffects
 {
     private readonly Dictionary<ShardNode, Address> _nodes = [];
     private ShardPlaces? _places;
@@ -83,6 +83,6 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     private void Tell(ShardNode node, string actor, NodeMessage message)
     {
         if (_nodes.TryGetValue(node, out var address))
-            context.ActorSelection(new RootActorPath(address) / "user" / actor).Tell(message, ActorRefs.NoSender);
+            membership.At(address, actor).Tell(message, ActorRefs.NoSender);
     }
 }

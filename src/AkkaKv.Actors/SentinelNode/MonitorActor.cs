@@ -2,10 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -20,6 +22,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     /// <summary>For so long everything waits for the disk; then what says nothing new goes on, for a full disk must not make a master look dead or end its lease.</summary>
     private const long DiskPatienceMs = 100;
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly MasterMonitor _monitor;
     private readonly TrafficCounters _traffic;
     private readonly TlsContext? _tls;
@@ -52,7 +55,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<StatePersisted>(OnPersisted);
         Receive<StateNotPersisted>(OnNotPersisted);
         Receive<ExecuteCommand>(OnCommand);
-        Receive<DescribeMaster>(_ => Sender.Tell(MasterReport.Of(_monitor, SentinelClock.NowMs)));
+        Receive<DescribeMaster>(_ => Sender.Tell(MasterReport.Of(_monitor, _machine.Clock.SentinelMs())));
     }
 
     /// <inheritdoc/>
@@ -78,7 +81,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
 
     private void Step(SentinelInput input)
     {
-        _monitor.Step(SentinelClock.NowMs, input, _outbox);
+        _monitor.Step(_machine.Clock.SentinelMs(), input, _outbox);
         Flush();
     }
 
@@ -87,7 +90,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     {
         var output = new OutputBuffer();
         var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
-        MasterCommands.Execute(_monitor, SentinelClock.NowMs, command.Request, reply, _outbox);
+        MasterCommands.Execute(_monitor, _machine.Clock.SentinelMs(), command.Request, reply, _outbox);
         var isChange = _outbox.Any(effect => effect is Persist);
         TakeOver();
         PerformOrKeep(new HeldAnswer(new CommandAnswered(command.Ticket, _monitor.Name, output.ToArray()), isChange, command.Request.Is(1, "is-master-down-by-addr")));
@@ -148,7 +151,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
 
     private void TakeOver()
     {
-        if (!_isDiskLate && _awaitedTicket != 0 && SentinelClock.NowMs - _awaitedSince >= DiskPatienceMs)
+        if (!_isDiskLate && _awaitedTicket != 0 && _machine.Clock.SentinelMs() - _awaitedSince >= DiskPatienceMs)
         {
             _isDiskLate = true;
             // What waits already comes first: a PING is not understood before AUTH.
@@ -204,7 +207,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
                 break;
             case Persist persist:
                 _awaitedTicket = ++_lastTicket;
-                _awaitedSince = SentinelClock.NowMs;
+                _awaitedSince = _machine.Clock.SentinelMs();
                 Context.Parent.Tell(new PersistState(persist.State, _awaitedTicket));
                 break;
             case HeldAnswer answer:
@@ -220,48 +223,31 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     private void Open(OpenLink open)
     {
         _connecting.Add(open.Link);
-        Connect(open, _tls).PipeTo(Self);
-    }
-
-    private static async Task<ConnectEnded> Connect(OpenLink open, TlsContext? tls)
-    {
-        try
-        {
-            var host = open.Address.Host;
-            var socket = await Connector.ConnectAsync(host, open.Address.Port, tls).ConfigureAwait(false);
-            var reached = !IPAddress.TryParse(host, out _) ? new HostReached(host, socket.RemoteEndPoint.Address.ToString()) : null;
-            var local = socket.LocalEndPoint.Address.ToString();
-            return new ConnectEnded(open.Link, socket, LinkFailure.Unreachable, reached, local);
-        }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
-        {
-            return new ConnectEnded(open.Link, null, LinkFailure.Refused);
-        }
-        catch (Exception e) when (Connector.IsFailure(e))
-        {
-            return new ConnectEnded(open.Link, null, LinkFailure.Unreachable);
-        }
+        var self = Self;
+        _machine.Network.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, _tls), result => self.Tell(new ConnectEnded(open, result), ActorRefs.NoSender));
     }
 
     private void OnConnectEnded(ConnectEnded ended)
     {
-        if (!_connecting.Remove(ended.Link))
+        var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);
+        if (!_connecting.Remove(link))
         {
-            // The monitor lost its patience meanwhile.
-            ended.Socket?.Dispose();
+            // The monitor has stopped waiting for it.
+            result.Socket?.Dispose();
             return;
         }
-        if (ended.Socket is not { } socket)
+        if (result.Socket is not { } socket)
         {
-            Step(new LinkLost(ended.Link, ended.Failure));
+            Step(new LinkLost(link, result.Error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? LinkFailure.Refused : LinkFailure.Unreachable));
             return;
         }
-        var connection = new InstanceConnection(socket, _traffic, ended.Link, Self);
-        _links.Add(ended.Link, connection);
+        var (remote, local) = (socket.RemoteEndPoint.Address, socket.LocalEndPoint.Address);
+        var connection = new InstanceConnection(socket, _traffic, link, Self);
+        _links.Add(link, connection);
         connection.StartReceiving();
-        if (ended.Reached is { } reached)
-            Step(reached);
-        Step(new LinkOpened(ended.Link) { LocalHost = ended.LocalHost });
+        if (!IPAddress.TryParse(host, out _))
+            Step(new HostReached(host, remote.ToString()));
+        Step(new LinkOpened(link) { LocalHost = local.ToString() });
     }
 
     private void OnLinkEnded(LinkEnded ended)
@@ -283,7 +269,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         if (_monitor.NextDeadline >= _timerAt)
             return;
         _timerAt = _monitor.NextDeadline;
-        Timers.StartSingleTimer(Deadline.Instance, Deadline.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _timerAt - SentinelClock.NowMs)));
+        Timers.StartSingleTimer(Deadline.Instance, Deadline.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _timerAt - _machine.Clock.SentinelMs())));
     }
 
     private void OnDeadline()

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
@@ -10,6 +9,8 @@ using AkkaKv.Actors.Operations;
 using AkkaKv.Commands.Access;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -28,11 +29,12 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private static readonly TimeSpan WriteRetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetActorLog();
+    private readonly Machine _machine = Context.GetMachine();
     private readonly NodeSettings _settings;
     private readonly TrafficCounters _traffic;
     private readonly string _myId;
-    private readonly string _runId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20));
-    private readonly long _startedAtMs = SentinelClock.NowMs;
+    private readonly string _runId = Context.GetMachine().Random.NextHex(40);
+    private readonly long _startedAtMs = Context.GetMachine().Clock.SentinelMs();
     private readonly DeclaredVoters? _voters;
     private readonly UnwatchedLeases? _unwatched;
     private readonly SentinelStateJournal _journal;
@@ -62,39 +64,39 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _traffic = traffic;
         _cluster = new ClusterRemembered(settings.Cluster.Enabled ? ClusterIds.Pending : "", 0, ForeignNodes.None);
         var file = new SentinelStateFile(settings.StateDirectory);
-        _journal = new SentinelStateJournal(file, SentinelConfiguration.Identify(settings, file.Read()), _log);
+        _journal = new SentinelStateJournal(file, SentinelConfiguration.Identify(settings, file.Read(), _machine.Random), _machine.Workers, _log.AsLog());
         if (settings is { ConfigFile: { Length: > 0 } path, Membership: null })
         {
-            _confFile = new SentinelConfFile(settings, path, _log);
+            _confFile = new SentinelConfFile(settings, path, _machine.Workers, _log.AsLog());
             _journal.Written = _confFile.Keep;
             _confFile.Keep(_journal.State);
         }
         _myId = _journal.State.MyId;
         _voters = SentinelConfiguration.Voters(settings);
         _unwatched = _voters is null ? null : new UnwatchedLeases(_myId, _voters);
-        _scripts = new SentinelScripts(Self, OnEvent);
+        _scripts = new SentinelScripts(Self, OnEvent, _machine.Clock);
         var options = SentinelConfiguration.Options(settings.Sentinel, _journal.State, settings.HasShards);
         _identity = IdentityFor(options);
         _masters = new SentinelMasters(
-            _myId, StartMonitor, Context.Stop, _journal, SentinelConfiguration.Master(settings.Sentinel.MasterDefaults), options, _scripts, OnOptions);
+            _myId, StartMonitor, Context.Stop, _journal, SentinelConfiguration.Master(settings.Sentinel.MasterDefaults), options, _scripts, OnOptions, _machine);
         if (settings.FoundShards is { } found)
-            _places = new ClusterPlaces(settings, found, _masters, Context, _log);
+            _places = new ClusterPlaces(settings, found, _masters, Context.GetMembership(), _log);
         _growth = new ClusterGrowth(settings, _masters, _places, _log);
-        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password, settings.Sentinel.UserLines, Context.GetMachine().Random);
-        _clients = new SentinelClients(_masters, Facts, shutdown, users);
-        _peers = new SentinelPeers(_myId, Context);
+        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password, settings.Sentinel.UserLines, _machine.Random);
+        _clients = new SentinelClients(_masters, Facts, shutdown, users, _machine.Clock);
+        _peers = new SentinelPeers(_myId, Context.GetMembership());
         if (settings.HasShards && _voters is not null)
         {
             var agreement = new SlotAgreement(
-                _myId, _voters, _journal.State.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], SentinelClock.NowMs, SentinelSlots.NewSeed)
+                _myId, _voters, _journal.State.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], Now, NewSeed())
             {
                 Witnesses = new DataWitnesses(),
             };
-            _slots = new SentinelSlots(agreement, _journal, ScheduleWrite, _peers, Self, told => _node.Tell(told, Self), _log);
+            _slots = new SentinelSlots(agreement, _journal, ScheduleWrite, _peers, Self, told => _node.Tell(told, Self), _machine.Clock, _log);
         }
 
         if (_slots is { } shards)
-            _masters.Planner = () => [.. _growth.Explain(shards.View, SentinelClock.NowMs), .. _places?.Explain(shards.View, SentinelClock.NowMs) ?? []];
+            _masters.Planner = () => [.. _growth.Explain(shards.View, Now), .. _places?.Explain(shards.View, Now) ?? []];
         ReceiveFromNode();
         ReceiveFromMonitors();
         ReceiveFromClients();
@@ -103,18 +105,21 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private long Now => _machine.Clock.SentinelMs();
+
     /// <summary>How to make one.</summary>
+    /// <param name="machine">The machine of the actor system.</param>
     /// <param name="settings">The node's settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="traffic">Counts the bytes of its sockets.</param>
     /// <param name="shutdown">Ends the process in order: what a client's SHUTDOWN does.</param>
     /// <exception cref="NodeStartException">The sentinel's memory cannot be read or written; better no sentinel than one that votes twice.</exception>
-    public static Props Props(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
+    public static Props Props(Machine machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var file = new SentinelStateFile(settings.StateDirectory);
         try
         {
-            file.Write(SentinelConfiguration.Identify(settings, file.Read()));
+            file.Write(SentinelConfiguration.Identify(settings, file.Read(), machine.Random));
         }
         catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
         {
@@ -204,7 +209,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         {
             var self = Self;
             var sentinel = _settings.Sentinel;
-            _listeners = Context.GetMachine().Network.Listen(sentinel.Host, sentinel.Port, sentinel.TlsPort, 511, _tls, socket => self.Tell(new Accepted(socket), ActorRefs.NoSender));
+            _listeners = _machine.Network.Listen(sentinel.Host, sentinel.Port, sentinel.TlsPort, 511, _tls, socket => self.Tell(new Accepted(socket), ActorRefs.NoSender));
         }
         catch (PortException problem)
         {
@@ -226,9 +231,9 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var (identity, timings, voters) = (_identity, _masters.Timings, _voters);
         var remembered = _journal.State.Find(master.Name) ?? SentinelConfiguration.Known(_settings.Sentinel, master.Name);
         // A master that was just added by SENTINEL MONITOR has an entry, but no vote was ever given for it here.
-        var seed = (ulong)RandomNumberGenerator.GetInt32(int.MaxValue);
+        var seed = NewSeed();
         var monitor = Context.ActorOf(
-            MonitorActor.Props(() => new MasterMonitor(identity, master, timings, voters, remembered, SentinelClock.NowMs, seed), _settings.Sentinel.TlsLinks ? _tls : null, _traffic, SlotMapVersion)
+            MonitorActor.Props(() => new MasterMonitor(identity, master, timings, voters, remembered, Now, seed), _settings.Sentinel.TlsLinks ? _tls : null, _traffic, SlotMapVersion)
                 .WithDispatcher(ActorSystemConfiguration.MonitorDispatcher),
             ChildName(master.Name));
         Context.Watch(monitor);
@@ -237,14 +242,16 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         return monitor;
     }
 
+    private ulong NewSeed() => (ulong)_machine.Random.Next(int.MaxValue);
+
     /// <summary>Called by the monitors' threads.</summary>
     private long SlotMapVersion() => _slots?.AcceptedVersion ?? 0;
 
     /// <summary>Actor names allow less than names of masters do, and a removed one may still be stopping when its master is added again.</summary>
-    private static string ChildName(string masterName)
+    private string ChildName(string masterName)
     {
         var name = Uri.EscapeDataString(masterName);
-        return Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{Guid.NewGuid():N}";
+        return Context.Child(name).Equals(ActorRefs.Nobody) ? name : $"{name}-{_machine.Random.NextHex(32)}";
     }
 
     private void OnCluster(ClusterRemembered cluster)
@@ -267,7 +274,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
             _slots.Hear(announcement, Sender, _cluster.ClusterId);
             foreach (var master in _growth.Hear(announcement, _slots.View))
                 _slots.Learn(master);
-            _places?.Hear(announcement, Sender, _slots, SentinelClock.NowMs);
+            _places?.Hear(announcement, Sender, _slots, Now);
             ScheduleSlots(_slots);
         }
 
@@ -288,9 +295,9 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         if (_slots is not null)
         {
-            _growth.Hear(status, _slots.View, SentinelClock.NowMs);
+            _growth.Hear(status, _slots.View, Now);
             _slots.Learn(status);
-            _places?.Hear(status, _slots.View, SentinelClock.NowMs);
+            _places?.Hear(status, _slots.View, Now);
         }
 
         var news = ToCore(status);
@@ -312,13 +319,13 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private void OnLoad(ShardLoadTold told)
     {
-        if (_slots is { } slots && _growth.Hear(told.Load, slots.View, SentinelClock.NowMs) is { } share)
+        if (_slots is { } slots && _growth.Hear(told.Load, slots.View, Now) is { } share)
             _node.Tell(share, Self);
     }
 
     private void OnLeaveAsked(LeaveAsked asked)
     {
-        if (_slots is { } slots && _places?.Hear(asked, slots.View, SentinelClock.NowMs) is { } verdict)
+        if (_slots is { } slots && _places?.Hear(asked, slots.View, Now) is { } verdict)
             Sender.Tell(new LeaveAnswered(verdict));
     }
 
@@ -332,7 +339,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         if (_masters.Find(message.MasterName) is { } monitor)
             monitor.Tell(new LeaseMessageArrived(message), Sender);
-        else if (_listeners is not null && !IsOfNewShard(message) && _unwatched?.On(message, SentinelClock.NowMs) is { } grant)
+        else if (_listeners is not null && !IsOfNewShard(message) && _unwatched?.On(message, Now) is { } grant)
             Sender.Tell(grant);
     }
 
@@ -392,14 +399,15 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         if (slots.NextDeadline == long.MaxValue)
             Timers.Cancel(nameof(SlotsDue));
         else
-            Timers.StartSingleTimer(nameof(SlotsDue), SlotsDue.Instance, TimeSpan.FromMilliseconds(Math.Max(1, slots.NextDeadline - SentinelClock.NowMs)));
+            Timers.StartSingleTimer(nameof(SlotsDue), SlotsDue.Instance, TimeSpan.FromMilliseconds(Math.Max(1, slots.NextDeadline - Now)));
     }
 
     private void OnWriteNow()
     {
         _isWriteScheduled = _journal.IsDirty;
+        var self = Self;
         if (_journal.IsDirty)
-            _journal.BeginWrite().PipeTo(Self, success: () => WriteEnded.Instance, failure: _ => WriteEnded.Instance);
+            _journal.BeginWrite(() => self.Tell(WriteEnded.Instance, ActorRefs.NoSender));
     }
 
     private void OnWriteEnded()
@@ -422,7 +430,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
             Timers.Cancel(nameof(ScriptsDue));
         else
             Timers.StartSingleTimer(
-                nameof(ScriptsDue), ScriptsDue.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _scripts.NextDeadline - SentinelClock.NowMs)));
+                nameof(ScriptsDue), ScriptsDue.Instance, TimeSpan.FromMilliseconds(Math.Max(1, _scripts.NextDeadline - Now)));
     }
 
     private void OnOptions(SentinelOptions options)
@@ -453,12 +461,12 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         Log(happened.Level, $"{happened.Channel} {happened.Message}");
         if (happened.Channel == "+tilt")
-            _tiltSinceMs = SentinelClock.NowMs;
+            _tiltSinceMs = Now;
         else if (happened.Channel == "-tilt")
             _tiltSinceMs = -1;
         if (happened.Level == EventLevel.Debug)
             return;
-        _events.Add(DateTimeOffset.UtcNow, happened.Channel, happened.Message);
+        _events.Add(_machine.Clock.UtcNow, happened.Channel, happened.Message);
         _clients.Publish(happened.Channel, happened.Message);
     }
 
@@ -484,22 +492,22 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private SentinelFacts Facts(SentinelClients clients)
     {
-        var processor = Environment.CpuUsage;
+        var processor = _machine.Process.MeasureUsage();
         return new SentinelFacts(
             _runId,
             Environment.ProcessId,
             _identity.Address.Port,
-            (SentinelClock.NowMs - _startedAtMs) / 1000,
-            Environment.ProcessPath ?? "",
+            (Now - _startedAtMs) / 1000,
+            _machine.Process.Identity.Executable,
             clients.Count,
             clients.ConnectionsReceived,
             clients.RequestsReceived,
             _traffic.Received,
             _traffic.Sent,
             clients.ListenerCount,
-            processor.PrivilegedTime.TotalSeconds,
+            processor.SystemTime.TotalSeconds,
             processor.UserTime.TotalSeconds,
-            _tiltSinceMs < 0 ? -1 : (SentinelClock.NowMs - _tiltSinceMs) / 1000,
+            _tiltSinceMs < 0 ? -1 : (Now - _tiltSinceMs) / 1000,
             _masters.SimulatedFailures,
             _scripts.RunningCount,
             _scripts.Jobs.Count)

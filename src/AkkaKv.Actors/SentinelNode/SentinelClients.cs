@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Commands.Access;
 using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -14,8 +15,9 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="facts">What INFO says about the process.</param>
 /// <param name="shutdown">What SHUTDOWN does.</param>
 /// <param name="access">The users.</param>
+/// <param name="clock">The time.</param>
 internal sealed class SentinelClients(
-    SentinelMasters masters, Func<SentinelClients, SentinelFacts> facts, Action shutdown, PortAccess access)
+    SentinelMasters masters, Func<SentinelClients, SentinelFacts> facts, Action shutdown, PortAccess access, IClock clock)
 {
     private readonly Dictionary<SentinelClientConnection, Client> _clients = [];
     private readonly Dictionary<long, Ticket> _tickets = [];
@@ -40,7 +42,7 @@ internal sealed class SentinelClients(
             ++ConnectionsReceived,
             connection.RemoteEndPoint.ToString(),
             connection.LocalEndPoint.ToString(),
-            SentinelClock.NowMs,
+            clock.SentinelMs(),
             access,
             new OutputBuffer())
         {
@@ -108,7 +110,7 @@ internal sealed class SentinelClients(
         while (!client.IsAwaiting && client.Waiting.TryDequeue(out var request))
         {
             RequestsReceived++;
-            var result = request.Count == 0 ? SessionResult.Replied : client.Session.Execute(request, SentinelClock.NowMs);
+            var result = request.Count == 0 ? SessionResult.Replied : client.Session.Execute(request, clock.SentinelMs());
             if (request.Count > 0 && request.Is(0, "acl") && EndRefused(client))
                 return;
             if (result == SessionResult.Forward)
@@ -181,7 +183,7 @@ internal sealed class SentinelClients(
                 else
                     reply.Bulk(string.Concat(_clients.Values
                         .Select(listed => listed.Session).Where(isListed).OrderBy(session => session.Id)
-                        .Select(session => session.Describe(SentinelClock.NowMs) + "\n")));
+                        .Select(session => session.Describe(clock.SentinelMs()) + "\n")));
                 break;
             case "client":
                 Kill(client, request);

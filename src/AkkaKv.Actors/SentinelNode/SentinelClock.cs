@@ -1,10 +1,12 @@
-using System.Diagnostics;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>The sentinels' time: milliseconds of the machine's monotonic clock, which no change of the date moves.</summary>
+/// <summary>The time that a sentinel goes by.</summary>
 internal static class SentinelClock
 {
-    /// <summary>Now.</summary>
-    public static long NowMs => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1000);
+    private const long NanosecondsPerMs = 1_000_000;
+
+    /// <summary>Milliseconds of the precise monotonic clock. The cheap one advances in steps of several milliseconds, which would delay every step of a failover.</summary>
+    public static long SentinelMs(this IClock clock) => clock.Nanoseconds / NanosecondsPerMs;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
-using Akka.Event;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Settings.RedisConf;
@@ -13,8 +14,9 @@ namespace AkkaKv.Actors.SentinelNode;
 /// </summary>
 /// <param name="settings">The node's settings.</param>
 /// <param name="path">The file.</param>
+/// <param name="workers">Write it.</param>
 /// <param name="log">Told once if it cannot be written.</param>
-internal sealed class SentinelConfFile(NodeSettings settings, string path, ILoggingAdapter log)
+internal sealed class SentinelConfFile(NodeSettings settings, string path, IWorkers workers, ILog log)
 {
     /// <summary>Changes come several at a time.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(100);
@@ -27,7 +29,7 @@ internal sealed class SentinelConfFile(NodeSettings settings, string path, ILogg
     public void Keep(SentinelState state)
     {
         if (Interlocked.Exchange(ref _latest, state) is null)
-            _ = Task.Delay(Delay).ContinueWith(_ => Write(), TaskScheduler.Default);
+            workers.RunAfter(Delay, Write);
     }
 
     /// <summary>Writes what still waits.</summary>

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -16,11 +17,12 @@ internal static class SentinelConfiguration
     /// <summary>What this sentinel remembers, with the id that it has now: by its name, or, where sentinels find each other, the one that it began with.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="remembered">What was written down; null at the very first start.</param>
-    public static SentinelState Identify(NodeSettings settings, SentinelState? remembered)
+    /// <param name="random">The source of a new id.</param>
+    public static SentinelState Identify(NodeSettings settings, SentinelState? remembered, IRandomSource random)
     {
         var declared = settings.Sentinel.Id;
         var id = !settings.FindsVoters ? SentinelIds.Of(settings.Cluster.Name, settings.Name)
-            : remembered?.MyId ?? (declared.Length > 0 ? declared : SentinelIds.Random());
+            : remembered?.MyId ?? (declared.Length > 0 ? declared : SentinelIds.Random(random));
         return (remembered ?? SentinelState.New(id)) with { MyId = id };
     }
 

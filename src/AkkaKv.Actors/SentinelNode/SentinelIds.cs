@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.SentinelNode;
 
@@ -15,7 +16,7 @@ public static class SentinelIds
     public static bool Is(string text) => text.Length == Digits && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>An id that no other sentinel has.</summary>
-    public static string Random() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Digits / 2));
+    public static string Random(IRandomSource random) => random.NextHex(Digits);
 
     /// <summary>The id of the sentinel of that name.</summary>
     /// <param name="clusterName"><c>akkakv.cluster.name</c>.</param>

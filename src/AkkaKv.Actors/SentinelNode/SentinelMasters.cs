@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -15,6 +15,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="initialOptions">The options at the start.</param>
 /// <param name="scripts">Users' scripts that run or wait.</param>
 /// <param name="optionsChanged">Told of options that SENTINEL CONFIG SET changed.</param>
+/// <param name="machine">The clock and the name service.</param>
 internal sealed class SentinelMasters(
     string myId,
     Func<MasterSettings, IActorRef> start,
@@ -23,7 +24,8 @@ internal sealed class SentinelMasters(
     MasterSettings defaults,
     SentinelOptions initialOptions,
     SentinelScripts scripts,
-    Action<SentinelOptions> optionsChanged)
+    Action<SentinelOptions> optionsChanged,
+    Machine machine)
     : ISentinelDirectory
 {
     private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
@@ -48,7 +50,7 @@ internal sealed class SentinelMasters(
     public int SimulatedFailures { get; private set; }
 
     /// <inheritdoc/>
-    public long NowMs => SentinelClock.NowMs;
+    public long NowMs => machine.Clock.SentinelMs();
 
     /// <summary>Says what is about to happen.</summary>
     public Func<IReadOnlyList<string>> Planner { get; set; } = () => [];
@@ -138,20 +140,8 @@ internal sealed class SentinelMasters(
     public bool CanExecute(string path) => ExecutableFiles.Has(path);
 
     /// <inheritdoc/>
-    public bool CanResolve(string host)
-    {
-        if (IPAddress.TryParse(host, out _))
-            return true;
-        try
-        {
-            // As in Redis, where names are allowed at all the command waits for the name service.
-            return Options.ResolveHostnames && Dns.GetHostAddresses(host).Length > 0;
-        }
-        catch (Exception problem) when (problem is SocketException or ArgumentException)
-        {
-            return false;
-        }
-    }
+    /// <remarks>As in Redis, the command waits for the name service if names are allowed.</remarks>
+    public bool CanResolve(string host) => IPAddress.TryParse(host, out _) || (Options.ResolveHostnames && machine.Network.CanResolve(host));
 
     /// <summary>Tells every monitor.</summary>
     public void TellAll(SentinelInput input)

@@ -1,3 +1,4 @@
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -34,4 +35,4 @@ internal sealed record LinkReply(int Link, CommandTag Tag, RespValue Value);
 internal sealed record LinkEnded(int Link);
 
 /// <summary>An attempt to connect ended.</summary>
-internal sealed record ConnectEnded(int Link, Network.ConnectedSocket? Socket, LinkFailure Failure, HostReached? Reached = null, string LocalHost = "");
+internal sealed record ConnectEnded(OpenLink Open, ConnectResult Result);

@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>Where the other sentinels of the cluster are: learned from the nodes' announcements and from the messages themselves.</summary>
-internal sealed class SentinelPeers(string myId, IUntypedActorContext context)
+internal sealed class SentinelPeers(string myId, IMembership membership)
 {
     private readonly Dictionary<string, ICanTell> _peers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, InstanceAddress> _addresses = new(StringComparer.Ordinal);
@@ -18,7 +18,7 @@ internal sealed class SentinelPeers(string myId, IUntypedActorContext context)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
             return null;
-        _peers[announcement.Id] = context.ActorSelection(new RootActorPath(node.Path.Address) / "user" / "sentinel");
+        _peers[announcement.Id] = membership.At(node.Path.Address, "sentinel");
         // A node with several roles announces the port of its data; where the sentinel's is, its own first message tells.
         if (announcement.Roles.Contains(RoleNames.Data))
             return null;

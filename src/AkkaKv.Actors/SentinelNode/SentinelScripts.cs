@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
@@ -8,7 +9,8 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary>The processes of users' scripts: does what the <see cref="ScriptQueue"/> decides, and tells it what became of them.</summary>
 /// <param name="self">The sentinel; told of <see cref="ScriptEnded"/>.</param>
 /// <param name="publish">Logs and publishes an event.</param>
-internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publish)
+/// <param name="clock">The time.</param>
+internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publish, IClock clock)
 {
     private readonly ScriptQueue _queue = new();
     private readonly List<ScriptEffect> _outbox = [];
@@ -29,14 +31,14 @@ internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publi
     /// <summary>A script is to be run.</summary>
     public void Run(RunScript script)
     {
-        _queue.Schedule(SentinelClock.NowMs, script.Arguments, _outbox);
+        _queue.Schedule(clock.SentinelMs(), script.Arguments, _outbox);
         Perform();
     }
 
     /// <summary>Time has passed.</summary>
     public void Advance()
     {
-        _queue.Advance(SentinelClock.NowMs, _outbox);
+        _queue.Advance(clock.SentinelMs(), _outbox);
         Perform();
     }
 
@@ -47,7 +49,7 @@ internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publi
             return;
         var exit = ScriptExit.Of(process.ExitCode);
         process.Dispose();
-        _queue.Ended(SentinelClock.NowMs, ended.Number, exit.Code, exit.Signal, _outbox);
+        _queue.Ended(clock.SentinelMs(), ended.Number, exit.Code, exit.Signal, _outbox);
         Perform();
     }
 
@@ -87,7 +89,7 @@ internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publi
         }
         catch (Exception problem) when (problem is Win32Exception or InvalidOperationException)
         {
-            _queue.Failed(SentinelClock.NowMs, job.Number, _outbox);
+            _queue.Failed(clock.SentinelMs(), job.Number, _outbox);
         }
     }
 

@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
@@ -17,9 +17,10 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="peers">The other sentinels.</param>
 /// <param name="self">This sentinel's actor.</param>
 /// <param name="tell">Tells all nodes.</param>
+/// <param name="clock">The time.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class SentinelSlots(
-    SlotAgreement agreement, SentinelStateJournal journal, Action scheduleWrite, SentinelPeers peers, IActorRef self, Action<ShardsTold> tell, ILoggingAdapter log)
+    SlotAgreement agreement, SentinelStateJournal journal, Action scheduleWrite, SentinelPeers peers, IActorRef self, Action<ShardsTold> tell, IClock clock, ILoggingAdapter log)
 {
     /// <summary>How long the sentinel is without a map before it says why, and how often it says so again.</summary>
     private const long ExplainAfterMs = 5_000;
@@ -29,7 +30,7 @@ internal sealed class SentinelSlots(
     private readonly List<SlotEffect> _outbox = [];
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
-    private long _explainAt = SentinelClock.NowMs + ExplainAfterMs;
+    private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
     private long _acceptedVersion = agreement.AcceptedVersion;
 
     /// <summary>What this sentinel tells the nodes.</summary>
@@ -41,22 +42,19 @@ internal sealed class SentinelSlots(
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
     public long NextDeadline => agreement.NextDeadline;
 
-    /// <summary>A seed for the pauses of an agreement.</summary>
-    public static ulong NewSeed => (ulong)RandomNumberGenerator.GetInt32(int.MaxValue);
-
     /// <summary>A message came, or time has passed.</summary>
     public void Step(SlotMessage? message)
     {
-        agreement.Step(SentinelClock.NowMs, message, _outbox);
+        agreement.Step(clock.SentinelMs(), message, _outbox);
         // Before anybody hears that it was accepted.
         Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
         foreach (var effect in _outbox)
             _todo.Enqueue(effect);
         _outbox.Clear();
         Perform();
-        if (SentinelClock.NowMs < _explainAt || agreement.Obstacle is not { } obstacle)
+        if (clock.SentinelMs() < _explainAt || agreement.Obstacle is not { } obstacle)
             return;
-        _explainAt = SentinelClock.NowMs + ExplainEveryMs;
+        _explainAt = clock.SentinelMs() + ExplainEveryMs;
         log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
     }
 
@@ -68,11 +66,11 @@ internal sealed class SentinelSlots(
     {
         if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
             return;
-        witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, SentinelClock.NowMs);
+        witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
         var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
         if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
             node.Tell(new SlotMapAsked(), self);
-        agreement.WitnessesChanged(SentinelClock.NowMs);
+        agreement.WitnessesChanged(clock.SentinelMs());
     }
 
     /// <summary>A data node hands in its map.</summary>
@@ -81,7 +79,7 @@ internal sealed class SentinelSlots(
         if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
             log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
         agreement.Witnesses?.Hear(recalled.Map);
-        agreement.WitnessesChanged(SentinelClock.NowMs);
+        agreement.WitnessesChanged(clock.SentinelMs());
     }
 
     /// <summary>A data node asks for a change of the map. Where it is not possible any more nothing happens: the node hears of the newer map, or asks again.</summary>

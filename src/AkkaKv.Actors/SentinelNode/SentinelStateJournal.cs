@@ -1,4 +1,5 @@
-using Akka.Event;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
@@ -8,7 +9,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// of all shards pass through the sentinel's mailbox, and must not wait for an fsync. A change is reported as durable only
 /// after the write that contains it has returned. Used on the sentinel's turn.
 /// </summary>
-internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState state, ILoggingAdapter log)
+internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState state, IWorkers workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];
     private RunningWrite? _running;
@@ -32,17 +33,18 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
             _whenDurable.Add(whenDurable);
     }
 
-    /// <summary>Starts to write the state, unless a write is running. Call <see cref="EndWrite"/> when the task has completed.</summary>
-    public Task BeginWrite()
+    /// <summary>Starts to write the state, unless a write is running.</summary>
+    /// <param name="ended">Called on another thread when it is time for <see cref="EndWrite"/>.</param>
+    public void BeginWrite(Action ended)
     {
-        if (_running is null)
+        if (_running is not null)
+            return;
+        var write = TakeChanges();
+        workers.Run(() =>
         {
-            var written = State;
-            _running = new RunningWrite(written, _whenDurable.Count, Task.Run(() => TryWrite(written)));
-            IsDirty = false;
-        }
-
-        return _running.Problem;
+            Perform(write);
+            ended();
+        });
     }
 
     /// <summary>
@@ -53,8 +55,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
     {
         if (_running is not { } write)
             return null;
+        workers.WaitUntil(() => write.Outcome.IsKnown, Timeout.InfiniteTimeSpan);
         _running = null;
-        if (write.Problem.GetAwaiter().GetResult() is { } problem)
+        if (write.Outcome.Problem is { } problem)
         {
             if (!_isFailing)
                 log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem);
@@ -77,25 +80,47 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
     public string? Write()
     {
         EndWrite();
-        BeginWrite();
+        Perform(TakeChanges());
         return EndWrite();
     }
 
-    private string? TryWrite(SentinelState written)
+    private RunningWrite TakeChanges()
+    {
+        IsDirty = false;
+        return _running = new RunningWrite(State, _whenDurable.Count, new WriteOutcome());
+    }
+
+    private void Perform(RunningWrite write)
     {
         try
         {
-            file.Write(written);
-            return null;
+            file.Write(write.State);
+            write.Outcome.Set(null);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        catch (Exception problem)
         {
-            return problem.Message;
+            // Whatever escapes from a worker ends the process.
+            write.Outcome.Set(problem.Message);
         }
     }
 
     /// <param name="State">What is being written.</param>
     /// <param name="CallbackCount">How many of the waiting callbacks belong to changes in it.</param>
-    /// <param name="Problem">Completes with null, or with what went wrong.</param>
-    private sealed record RunningWrite(SentinelState State, int CallbackCount, Task<string?> Problem);
+    /// <param name="Outcome">Set by the writing thread.</param>
+    private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
+
+    private sealed class WriteOutcome
+    {
+        private volatile bool _isKnown;
+
+        public bool IsKnown => _isKnown;
+
+        public string? Problem { get; private set; }
+
+        public void Set(string? problem)
+        {
+            Problem = problem;
+            _isKnown = true;
+        }
+    }
 }

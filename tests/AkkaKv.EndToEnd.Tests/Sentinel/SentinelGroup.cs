@@ -8,6 +8,7 @@ using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -197,7 +198,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         var loaded = ConfigurationLoader.Load([file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
-        _ours[index] = _system.ActorOf(SentinelActor.Props(settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}-{Guid.NewGuid():N}");
+        _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}-{Guid.NewGuid():N}");
         await _ours[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 

@@ -7,6 +7,7 @@ using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -100,7 +101,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
         var loaded = ConfigurationLoader.Load([file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
-        _sentinels[index] = _system.ActorOf(SentinelActor.Props(settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
+        _sentinels[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
         await _sentinels[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 

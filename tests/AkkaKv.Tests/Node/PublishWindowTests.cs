@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Node;
+using AkkaKv.Node;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
@@ -33,8 +34,8 @@ public sealed class PublishWindowTests
         using var receiver = new NodeSystem(settings: "akka.cluster.roles = [data]");
         Akka.Cluster.Cluster.Get(sender.Sys).Join(sender.Address);
         await Akka.Cluster.Cluster.Get(receiver.Sys).JoinAsync(sender.Address).WaitAsync(Deadline);
-        var node = sender.Sys.ActorOf(NodeActor.Props(new NodeAnnouncement(["sentinel"], "10.0.0.1", 1, "", ""), ActorRefs.Nobody, sender.TestActor, ActorRefs.Nobody), "node");
-        receiver.Sys.ActorOf(NodeActor.Props(new NodeAnnouncement(["data"], "10.0.0.2", 1, "", "b"), receiver.TestActor, ActorRefs.Nobody, ActorRefs.Nobody), "node");
+        var node = sender.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.1", 1, "", ""), ActorRefs.Nobody, sender.TestActor, ActorRefs.Nobody), "node");
+        receiver.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.2", 1, "", "b"), receiver.TestActor, ActorRefs.Nobody, ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
         var message = new MessagePublished([1], new byte[Megabyte], "a", AtReplica: false);

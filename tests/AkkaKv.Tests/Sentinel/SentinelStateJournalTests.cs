@@ -1,5 +1,7 @@
 using Akka.Event;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
@@ -15,7 +17,7 @@ public sealed class SentinelStateJournalTests : IDisposable
     public SentinelStateJournalTests()
     {
         _file = new SentinelStateFile(_directory.FullName);
-        _journal = new SentinelStateJournal(_file, SentinelState.New(new string('a', 40)), NoLogger.Instance);
+        _journal = new SentinelStateJournal(_file, SentinelState.New(new string('a', 40)), SystemWorkers.Instance, NoLogger.Instance.AsLog());
     }
 
     public void Dispose() => _directory.Delete(recursive: true);
@@ -24,7 +26,7 @@ public sealed class SentinelStateJournalTests : IDisposable
     public async Task A_change_made_during_a_write_waits_for_the_next_one()
     {
         Watch("first");
-        var write = _journal.BeginWrite();
+        var write = BeginWrite();
         Watch("second");
         await write;
 
@@ -43,7 +45,7 @@ public sealed class SentinelStateJournalTests : IDisposable
     {
         var obstacle = Directory.CreateDirectory(_file.FilePath);
         Watch("first");
-        await _journal.BeginWrite();
+        await BeginWrite();
 
         Assert.NotNull(_journal.EndWrite());
         Assert.Empty(_durable);
@@ -52,6 +54,13 @@ public sealed class SentinelStateJournalTests : IDisposable
         obstacle.Delete();
         Assert.Null(_journal.Write());
         Assert.Equal(["first"], _durable);
+    }
+
+    private Task BeginWrite()
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _journal.BeginWrite(ended.SetResult);
+        return ended.Task;
     }
 
     private void Watch(string name) => _journal.Change(
