@@ -495,7 +495,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var processor = _machine.Process.MeasureUsage();
         return new SentinelFacts(
             _runId,
-            Environment.ProcessId,
+            _machine.Process.Identity.Id,
             _identity.Address.Port,
             (Now - _startedAtMs) / 1000,
             _machine.Process.Identity.Executable,
