@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Akka.Configuration;
 using AkkaKv.Configuration.State;
 using AkkaKv.Hocon;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
@@ -31,17 +32,18 @@ internal sealed record LoadedConfiguration
 internal static partial class ConfigurationLoader
 {
     /// <summary>Loads and checks everything. Never throws for what a user wrote: that is in <see cref="LoadedConfiguration.Problems"/>.</summary>
+    /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="files">HOCON files, in the order of the command line.</param>
     /// <param name="sets">The values of --set: <c>path=value</c>.</param>
     /// <param name="environment">Names and values of the environment.</param>
-    public static LoadedConfiguration Load(IReadOnlyList<string> files, IReadOnlyList<string> sets, IDictionary environment)
+    public static LoadedConfiguration Load(IDisk disk, IReadOnlyList<string> files, IReadOnlyList<string> sets, IDictionary environment)
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         var akka = new HoconObject();
         foreach (string file in files)
         {
-            if (ReadFile(file, problems) is not { } read)
+            if (ReadFile(disk, file, problems) is not { } read)
                 continue;
             effective.Lay(read.Layer);
             akka = read.Document.OverFallback(akka);
@@ -50,53 +52,55 @@ internal static partial class ConfigurationLoader
         SettingsLayer fromCommandLine = ReadSets(sets, effective, problems);
         effective.Lay(fromEnvironment);
         effective.Lay(fromCommandLine);
-        return Complete(effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems);
+        return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems);
     }
 
     /// <summary>Loads and checks what a program gives instead of files, environment and command line.</summary>
+    /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="given">Path and text of each setting, and where it was given.</param>
-    public static LoadedConfiguration Load(IEnumerable<(string Path, string? Text, string Where)> given)
+    public static LoadedConfiguration Load(IDisk disk, IEnumerable<(string Path, string? Text, string Where)> given)
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         SettingsLayer layer = ReadGiven(given, effective, problems);
         effective.Lay(layer);
-        return Complete(effective, AkkaSettings(layer), problems);
+        return Complete(disk, effective, AkkaSettings(layer), problems);
     }
 
     /// <summary>Loads what a configuration of Redis amounts to. The environment stands below it: it is the image's, and who writes a file means it.</summary>
+    /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="defaults">What holds where nobody says anything.</param>
     /// <param name="given">What the configuration says.</param>
     /// <param name="environment">Names and values of the environment.</param>
-    public static LoadedConfiguration Load(SettingsLayer defaults, SettingsLayer given, IDictionary environment)
+    public static LoadedConfiguration Load(IDisk disk, SettingsLayer defaults, SettingsLayer given, IDictionary environment)
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         effective.Lay(defaults);
         effective.Lay(EnvironmentLayer.Read(environment, effective, problems));
         effective.Lay(given);
-        return Complete(effective, new HoconObject(), problems);
+        return Complete(disk, effective, new HoconObject(), problems);
     }
 
-    private static LoadedConfiguration Complete(SettingsLayer effective, HoconObject akka, List<string> problems)
+    private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
     {
-        (ClusterMembership? member, AwaitedCluster? awaited) = MembershipLayer.Lay(effective, problems);
+        (ClusterMembership? member, AwaitedCluster? awaited) = MembershipLayer.Lay(disk, effective, problems);
         OwnAddress.Fill(effective);
-        NodeSettings settings = ReadSettings(effective, problems);
+        NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = AtItsCluster(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
         if (problems.Count == 0)
-            settings = settings with { StateFolder = StateChoice.Of(settings).Folder };
+            settings = settings with { StateFolder = StateChoice.Of(disk, settings).Folder };
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
             Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.MarkOf(entry.Value.Text));
-            (IReadOnlySet<string> rewritten, overruled) = RewrittenLayer.Lay(settings.StateDirectory, effective, problems);
+            (IReadOnlySet<string> rewritten, overruled) = RewrittenLayer.Lay(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
-                settings = AtItsCluster(ReadSettings(effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+                settings = AtItsCluster(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
             settings = settings with { Declared = declared, Rewritten = rewritten };
             if (settings.FoundShards is not null && problems.Count == 0)
-                settings = InItsPlace(settings, problems);
-            else if (awaited is not null && StateFiles.Data(settings.StateDirectory, settings) is { Count: > 0 } data)
+                settings = InItsPlace(disk, settings, problems);
+            else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
                 problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
         }
         return new LoadedConfiguration
@@ -112,13 +116,13 @@ internal static partial class ConfigurationLoader
     private static NodeSettings AtItsCluster(NodeSettings settings, ClusterMembership? member, AwaitedCluster? awaited) =>
         awaited is null ? settings with { Membership = member } : settings.Awaiting(awaited);
 
-    private static NodeSettings InItsPlace(NodeSettings settings, List<string> problems)
+    private static NodeSettings InItsPlace(IDisk disk, NodeSettings settings, List<string> problems)
     {
         try
         {
-            var file = new PlaceFile(settings.StateDirectory);
+            var file = new PlaceFile(disk, settings.StateDirectory);
             DeclaredShard? place = file.Read();
-            if (place is null && !file.IsPuttingAside && StateFiles.Data(settings.StateDirectory, settings) is { Count: > 0 } data)
+            if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
                 problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a place among the shards, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             return settings.At(place);
         }
@@ -130,19 +134,19 @@ internal static partial class ConfigurationLoader
     }
 
     /// <summary>What would be wrong with a configuration of these settings alone.</summary>
-    public static IReadOnlyList<string> Check(SettingsLayer given)
+    public static IReadOnlyList<string> Check(IDisk disk, SettingsLayer given)
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         effective.Lay(given);
         OwnAddress.Fill(effective);
-        ReadSettings(effective, problems);
+        ReadSettings(disk, effective, problems);
         return problems;
     }
 
-    private static NodeSettings ReadSettings(SettingsLayer effective, List<string> problems)
+    private static NodeSettings ReadSettings(IDisk disk, SettingsLayer effective, List<string> problems)
     {
-        NodeSettings settings = NodeSettings.Read(OurEntries(effective), out IReadOnlyList<SettingsProblem> wrong);
+        NodeSettings settings = NodeSettings.Read(OurEntries(effective), disk, out IReadOnlyList<SettingsProblem> wrong);
         problems.AddRange(wrong.Select(problem => Describe(problem, effective)));
         return settings;
     }
@@ -163,13 +167,13 @@ internal static partial class ConfigurationLoader
         return layer;
     }
 
-    private static (HoconObject Document, SettingsLayer Layer)? ReadFile(string file, List<string> problems)
+    private static (HoconObject Document, SettingsLayer Layer)? ReadFile(IDisk disk, string file, List<string> problems)
     {
         var lines = new Dictionary<string, string>(StringComparer.Ordinal);
         HoconObject document;
         try
         {
-            document = Parse(file, lines, []).Value.GetObject()!;
+            document = Parse(disk, file, lines, []).Value.GetObject()!;
         }
         catch (HoconException e)
         {
@@ -196,30 +200,30 @@ internal static partial class ConfigurationLoader
     }
 
     /// <summary>Parses a file; a file that it includes is looked for beside it and must exist.</summary>
-    private static HoconRoot Parse(string file, Dictionary<string, string> lines, ImmutableHashSet<string> including)
+    private static HoconRoot Parse(IDisk disk, string file, Dictionary<string, string> lines, ImmutableHashSet<string> including)
     {
         string path = Path.GetFullPath(file);
         if (including.Contains(path))
             throw new HoconException($"{file} includes itself");
-        string text = File.ReadAllText(file);
+        string text = disk.ReadAllText(file);
         string Beside(string name) => Path.Combine(Path.GetDirectoryName(file) ?? "", name);
         HoconRoot root = HoconParser.Parse(text, name =>
         {
             string included = Beside(name);
             try
             {
-                return Parse(included, [], including.Add(path));
+                return Parse(disk, included, [], including.Add(path));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 throw new HoconException($"{included} cannot be read: {Reason(e)}");
             }
         });
-        LocateKeys(file, text, "", lines);
+        LocateKeys(disk, file, text, "", lines);
         return root;
     }
 
-    private static void LocateKeys(string file, string text, string prefix, Dictionary<string, string> lines)
+    private static void LocateKeys(IDisk disk, string file, string text, string prefix, Dictionary<string, string> lines)
     {
         HoconLocator.Locate(
             text,
@@ -234,7 +238,7 @@ internal static partial class ConfigurationLoader
             (at, name) =>
             {
                 string included = Path.Combine(Path.GetDirectoryName(file) ?? "", name);
-                LocateKeys(included, File.ReadAllText(included), Join(prefix, at), lines);
+                LocateKeys(disk, included, disk.ReadAllText(included), Join(prefix, at), lines);
             });
 
         static string Join(string prefix, string path) => prefix.Length == 0 ? path : path.Length == 0 ? prefix : $"{prefix}.{path}";

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
@@ -14,14 +15,14 @@ internal static class MembershipLayer
     private const int ToSentinelPort = 20_000;
 
     /// <summary>Lays them over what was given. Both results are null where no such file is named.</summary>
-    public static (ClusterMembership? Member, AwaitedCluster? Awaited) Lay(SettingsLayer effective, List<string> problems)
+    public static (ClusterMembership? Member, AwaitedCluster? Awaited) Lay(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)
             return (null, null);
         var path = Path.GetFullPath(Path.Combine(TextOf(effective, "akkakv.data-dir") ?? ".", name));
         try
         {
-            if (ClusterMembership.Read(path) is { } member)
+            if (ClusterMembership.Read(disk, path) is { } member)
             {
                 Lay(member, effective);
                 return (member, null);

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
@@ -9,15 +10,16 @@ internal static class RewrittenLayer
     /// Lays it over the other layers where these still say what they said when it was kept. Damage is a problem, not a loss: nothing starts with settings other than those
     /// that somebody asked to keep.
     /// </summary>
+    /// <param name="disk">The disk.</param>
     /// <param name="directory">The node's own directory.</param>
     /// <param name="effective">The configuration; what was kept is laid over it.</param>
     /// <param name="problems">Takes what is wrong.</param>
     /// <returns>The paths that were kept, and those of them that stand; the others were changed in the configuration since.</returns>
-    public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Lay(string directory, SettingsLayer effective, List<string> problems)
+    public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Lay(IDisk disk, string directory, SettingsLayer effective, List<string> problems)
     {
         var standing = new HashSet<string>(StringComparer.Ordinal);
         var overruled = new List<string>();
-        var file = new RewrittenSettings(directory);
+        var file = new RewrittenSettings(disk, directory);
         try
         {
             foreach (RewrittenSetting setting in file.Read())

@@ -2,6 +2,7 @@ using System.Globalization;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -34,7 +35,7 @@ internal sealed class NodeFiles : IDisposable
         string? temporary = options.DataDirectory is null ? Path.Combine(Path.GetTempPath(), $"akkakv-{Guid.NewGuid():N}") : null;
         while (true)
         {
-            LoadedConfiguration loaded = ConfigurationLoader.Load(Given(options, port, temporary));
+            LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, Given(options, port, temporary));
             if (loaded.Settings is not { } settings)
                 throw new AkkaKvException(string.Join(Environment.NewLine, loaded.Problems));
             if (settings.Http.Port != 0)
@@ -46,11 +47,11 @@ internal sealed class NodeFiles : IDisposable
             StartRemarks.Write(loaded, log);
             if (temporary is not null)
                 return new NodeFiles(loaded, held: null, temporary);
-            if (StateDirectory.Open(settings) is not { } held)
+            if (StateDirectory.Open(AkkaKv.Node.Machine.Real, settings) is not { } held)
                 continue;
             try
             {
-                StrayData.Look(settings, log);
+                StrayData.Look(SystemDisk.Instance, settings, log);
                 return new NodeFiles(loaded, held, temporary: null);
             }
             catch

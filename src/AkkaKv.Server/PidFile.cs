@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.Server;
@@ -31,7 +32,7 @@ internal sealed class PidFile : IDisposable
         {
             // A part of the number would name another process.
             if (isOpened && new FileInfo(path) is { Exists: true, Length: > 0 })
-                DurableFiles.TryDelete(path);
+                DurableFiles.TryDelete(SystemDisk.Instance, path);
             if (process.PidFile is not null)
                 Console.Error.WriteLine($"pidfile: {path} cannot be written: {e.Message}");
             return null;

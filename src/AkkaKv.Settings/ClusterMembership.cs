@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Settings;
@@ -26,9 +27,9 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
     /// <exception cref="FormatException">The file is damaged, or Redis's.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
-    public static ClusterMembership? Read(string path)
+    public static ClusterMembership? Read(IDisk disk, string path)
     {
-        if (!File.Exists(path) || File.ReadAllText(path) is not { Length: > 0 } text)
+        if (!disk.FileExists(path) || disk.ReadAllText(path) is not { Length: > 0 } text)
             return null;
         if (text[0] != '{')
             throw new FormatException($"{path} belongs to a node of a Redis Cluster, which cannot go on here: name another file, and copy the keys");
@@ -54,7 +55,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
     /// <summary>Writes it down.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
-    public void Write(string path)
+    public void Write(IDisk disk, string path)
     {
         // The shard that a later node joins may be none of the first ones.
         var cluster = FirstPlace is null || Cluster.Shards.Any(shard => shard.Name == FirstPlace.Name) ? Cluster : Cluster with { Shards = [.. Cluster.Shards, FirstPlace] };
@@ -67,7 +68,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
             ["first-place"] = FirstPlace?.Name,
             ["cluster"] = cluster.ToJson(),
         };
-        DurableFiles.Write(path, JsonSerializer.SerializeToUtf8Bytes(json));
+        DurableFiles.Write(disk, path, JsonSerializer.SerializeToUtf8Bytes(json));
     }
 }
 

@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Settings;
 
 /// <summary>Whether a file can be run, as access(2) with X_OK answers.</summary>
@@ -6,6 +8,6 @@ internal static class ExecutableFiles
     private const UnixFileMode AnybodyExecutes = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Whether there is such a file and it is marked as a program; on Windows every file is.</summary>
-    public static bool Has(string path) =>
-        File.Exists(path) && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnybodyExecutes) != 0);
+    public static bool Has(IDisk disk, string path) =>
+        disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnybodyExecutes) != 0);
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Table;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -44,7 +45,7 @@ internal static class GatewayUsers
     {
         try
         {
-            string text = File.ReadAllText(file, Encoding.Latin1);
+            string text = reader.Disk.ReadAllText(file, Encoding.Latin1);
             if (AclFile.Check(file, text) is { } errors)
                 reader.Report(path, errors);
             return text;

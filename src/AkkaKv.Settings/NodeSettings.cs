@@ -1,5 +1,6 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -128,9 +129,9 @@ public sealed record NodeSettings
     /// Reads the settings from flat entries under <c>akkakv.</c>. Every rule is checked for every section, also for roles that this process
     /// does not have. The result may be used only if <paramref name="problems"/> is empty.
     /// </summary>
-    public static NodeSettings Read(IReadOnlyDictionary<string, SettingEntry> entries, out IReadOnlyList<SettingsProblem> problems)
+    public static NodeSettings Read(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk, out IReadOnlyList<SettingsProblem> problems)
     {
-        var reader = new SettingsReader(entries);
+        var reader = new SettingsReader(entries, disk);
         NodeSettings settings = Read(reader);
         foreach (string path in reader.Unknown)
             reader.Report(path, "is not a setting" + Suggestion(path, reader.Asked));

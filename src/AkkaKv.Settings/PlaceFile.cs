@@ -1,12 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
 /// <summary>The place that the sentinels have given a data node among <see cref="FoundShards"/>: a file in the node's own directory.</summary>
+/// <param name="disk">The disk.</param>
 /// <param name="directory">The directory.</param>
-public sealed class PlaceFile(string directory)
+public sealed class PlaceFile(IDisk disk, string directory)
 {
     /// <summary>Its name.</summary>
     public const string Name = "place.json";
@@ -18,7 +20,7 @@ public sealed class PlaceFile(string directory)
 
     private const string Format = "1";
 
-    private readonly string _path = Path.Combine(directory, Name);
+    private readonly StateFile _file = new(disk, directory, Name);
     private readonly string _beingPutAside = Path.Combine(directory, BeingPutAsideName);
 
     /// <summary>Reads the place; null: there is none.</summary>
@@ -27,24 +29,24 @@ public sealed class PlaceFile(string directory)
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public DeclaredShard? Read()
     {
-        if (!File.Exists(_path))
+        if (_file.Read() is not { } bytes)
             return null;
         try
         {
-            using var document = JsonDocument.Parse(File.ReadAllBytes(_path));
+            using var document = JsonDocument.Parse(bytes);
             JsonElement root = document.RootElement;
             if (root.GetProperty("format").GetString() != Format)
-                throw new FormatException($"{_path} was written by another version");
+                throw new FormatException($"{_file.FilePath} was written by another version");
             return new DeclaredShard(root.GetProperty("shard").GetString()!, [.. root.GetProperty("nodes").EnumerateArray().Select(node => Parse(node.GetString()!))]);
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            throw new FormatException($"{_path} is damaged: {problem.Message}", problem);
+            throw new FormatException($"{_file.FilePath} is damaged: {problem.Message}", problem);
         }
     }
 
     /// <summary>Whether the node has begun to put its files aside, and has ended before that was done: what lies there counts no more.</summary>
-    public bool IsPuttingAside => Directory.Exists(_beingPutAside);
+    public bool IsPuttingAside => disk.DirectoryExists(_beingPutAside);
 
     /// <summary>The node gets a place, or has none any more. Its files are out of date then, and are put aside.</summary>
     /// <param name="place">The new place; null: none.</param>
@@ -53,46 +55,46 @@ public sealed class PlaceFile(string directory)
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
     public void Change(DeclaredShard? place, PersistenceSettings persistence)
     {
-        if (File.Exists(_path) || IsPuttingAside)
+        if (_file.Exists || IsPuttingAside)
             PutAside(persistence);
         if (place is not null)
-            DurableFiles.Write(_path, JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
+            _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
     }
 
     private void PutAside(PersistenceSettings persistence)
     {
-        Directory.CreateDirectory(_beingPutAside);
+        disk.CreateDirectory(_beingPutAside);
 
         // The place first: without it nobody takes the rest for data that are to be served.
-        if (File.Exists(_path))
-            File.Move(_path, Path.Combine(_beingPutAside, Name));
-        DurableFiles.ForceDirectory(directory);
+        if (_file.Exists)
+            disk.Move(_file.FilePath, Path.Combine(_beingPutAside, Name));
+        disk.SyncDirectory(directory);
 
         // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
         List<string> names = [persistence.FileName, persistence.AppendDirectoryName, persistence.AppendFileName, "quorum.json"];
-        if (!File.Exists(Path.Combine(directory, "sentinel.json")))
+        if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
             names.Add("cluster.json");
-        foreach (string path in Directory.GetFileSystemEntries(directory))
+        foreach (string path in disk.ListFiles(directory).Concat(disk.ListDirectories(directory)))
         {
             // CONFIG SET dbfilename may have renamed the snapshot since the start.
             if (Path.GetFileName(path) is var name && (names.Contains(name) || name.EndsWith(".rdb", StringComparison.Ordinal)))
-                Directory.Move(path, FreePath(Path.Combine(_beingPutAside, name)));
+                disk.MoveDirectory(path, FreePath(Path.Combine(_beingPutAside, name)));
         }
 
-        DurableFiles.ForceDirectory(_beingPutAside);
+        disk.SyncDirectory(_beingPutAside);
 
         // Nothing proves that another node has what an earlier set holds.
         string former = Path.Combine(directory, FormerName);
-        if (Directory.Exists(former))
-            Directory.Move(former, FreePath(former));
-        Directory.Move(_beingPutAside, former);
-        DurableFiles.ForceDirectory(directory);
+        if (disk.DirectoryExists(former))
+            disk.MoveDirectory(former, FreePath(former));
+        disk.MoveDirectory(_beingPutAside, former);
+        disk.SyncDirectory(directory);
     }
 
-    private static string FreePath(string wanted)
+    private string FreePath(string wanted)
     {
         string path = wanted;
-        for (int number = 1; Path.Exists(path); number++)
+        for (int number = 1; disk.Exists(path); number++)
             path = string.Create(CultureInfo.InvariantCulture, $"{wanted}.{number}");
         return path;
     }

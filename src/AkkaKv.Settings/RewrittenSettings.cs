@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -15,12 +16,12 @@ public sealed record RewrittenSetting(string Path, string? Text, string InsteadO
 /// What CONFIG REWRITE keeps: a file in the node's own directory, because the configuration itself is never written. At a start it stands over the configuration, but only
 /// where that still says what it said then: who changes the configuration means it.
 /// </summary>
-public sealed class RewrittenSettings(string directory)
+public sealed class RewrittenSettings(IDisk disk, string directory)
 {
-    private const string FileName = "settings.json";
+    private readonly StateFile _file = new(disk, directory, "settings.json");
 
     /// <summary>The file.</summary>
-    public string FilePath { get; } = Path.Combine(directory, FileName);
+    public string FilePath => _file.FilePath;
 
     /// <summary>Stands for a declared value without telling it, as it may be a password.</summary>
     public static string MarkOf(string? declared) =>
@@ -32,11 +33,11 @@ public sealed class RewrittenSettings(string directory)
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public IReadOnlyList<RewrittenSetting> Read()
     {
-        if (!File.Exists(FilePath))
+        if (_file.Read() is not { } bytes)
             return [];
         try
         {
-            using var document = JsonDocument.Parse(File.ReadAllBytes(FilePath));
+            using var document = JsonDocument.Parse(bytes);
             return
             [
                 .. document.RootElement.EnumerateObject().Select(setting => new RewrittenSetting(
@@ -55,10 +56,9 @@ public sealed class RewrittenSettings(string directory)
     public void Write(IReadOnlyList<RewrittenSetting> settings)
     {
         var bytes = Encode(settings);
-        if (settings.Count == 0 ? !File.Exists(FilePath) : File.Exists(FilePath) && File.ReadAllBytes(FilePath).AsSpan().SequenceEqual(bytes))
+        if (settings.Count == 0 ? !_file.Exists : _file.Read() is { } stored && stored.AsSpan().SequenceEqual(bytes))
             return;
-        Directory.CreateDirectory(directory);
-        DurableFiles.Write(FilePath, bytes);
+        _file.Write(bytes);
     }
 
     private static byte[] Encode(IReadOnlyList<RewrittenSetting> settings)

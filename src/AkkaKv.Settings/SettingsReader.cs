@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -18,10 +19,13 @@ public sealed record SettingsProblem(string Path, string Message);
 /// that cannot be read is reported and answered by a harmless stand-in; the caller must not use the result when there are problems.
 /// The paths that were asked for are the settings that exist: <see cref="Unknown"/> lists the others.
 /// </summary>
-public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries)
+public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk)
 {
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
     private readonly List<SettingsProblem> _problems = [];
+
+    /// <summary>Holds the files that settings name.</summary>
+    public IDisk Disk => disk;
 
     /// <summary>What was found wrong so far, in the order of reading.</summary>
     public IReadOnlyList<SettingsProblem> Problems => _problems;

@@ -1,4 +1,5 @@
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -50,7 +51,7 @@ internal static class TlsSection
             reader.Report($"{path}-file", $"expected nothing, because {path} is given");
         try
         {
-            return File.ReadAllText(file).TrimEnd('\r', '\n');
+            return reader.Disk.ReadAllText(file).TrimEnd('\r', '\n');
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,7 @@
+using System.Text;
 using Akka.Cluster;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Cluster;
@@ -8,15 +10,14 @@ namespace AkkaKv.Actors.Cluster;
 /// The members that a seed node had around it: a file in its own directory. When all seed nodes were killed at once and start again, these lead them back into the cluster that has gone on
 /// without them. Else they would found a second one.
 /// </summary>
+/// <param name="disk">The disk.</param>
 /// <param name="directory">The directory.</param>
-internal sealed class FormerMembers(string directory)
+internal sealed class FormerMembers(IDisk disk, string directory)
 {
-    private const string FileName = "members";
-
     /// <summary>Enough that one of them is still there. All are asked by every seed node that starts.</summary>
     private const int CountMax = 16;
 
-    private readonly string _path = Path.Combine(directory, FileName);
+    private readonly StateFile _file = new(disk, directory, "members");
     private string _written = "";
 
     /// <summary>Reads them; what cannot be read is no reason not to start.</summary>
@@ -24,7 +25,7 @@ internal sealed class FormerMembers(string directory)
     {
         try
         {
-            return File.Exists(_path) ? [.. File.ReadLines(_path).Take(CountMax).Select(Parse).OfType<HostPort>()] : [];
+            return _file.Read() is { } bytes ? [.. Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.TrimEntries).Take(CountMax).Select(Parse).OfType<HostPort>()] : [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -45,8 +46,7 @@ internal sealed class FormerMembers(string directory)
             .Select(member => $"{new HostPort(member.Address.Host!, member.Address.Port!.Value)}\n"));
         if (text == _written)
             return;
-        Directory.CreateDirectory(directory);
-        DurableFiles.Write(_path, System.Text.Encoding.UTF8.GetBytes(text));
+        _file.Write(Encoding.UTF8.GetBytes(text));
         _written = text;
     }
 

@@ -168,7 +168,7 @@ internal sealed class ClusterHost(NodeSettings settings, Config akka, ILoggerFac
     }
 
     /// <summary>Only a seed node could found a second cluster.</summary>
-    private FormerMembers? FormerMembers() => settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new FormerMembers(settings.StateDirectory) : null;
+    private FormerMembers? FormerMembers() => settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new FormerMembers(AkkaKv.Node.Machine.Real.Disk, settings.StateDirectory) : null;
 
     private NodeAnnouncement Announcement()
     {

@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Actors.Saving;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Settings.RedisConf;
 
@@ -15,6 +15,7 @@ internal sealed class ConfigurationRewrite
 {
     private const string Users = "akkakv.gateway.users";
 
+    private readonly IDisk _disk;
     private readonly NodeSettings _settings;
     private readonly CommandEngine _engine;
     private readonly RewrittenSettings _file;
@@ -22,10 +23,10 @@ internal sealed class ConfigurationRewrite
     private readonly string _usersAtStart;
 
     /// <summary>Takes note of what is in force at the start.</summary>
-    public ConfigurationRewrite(NodeSettings settings, CommandEngine engine)
+    public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine)
     {
-        (_settings, _engine) = (settings, engine);
-        _file = new RewrittenSettings(settings.StateDirectory);
+        (_disk, _settings, _engine) = (disk, settings, engine);
+        _file = new RewrittenSettings(disk, settings.StateDirectory);
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.GetUserLines();
     }
@@ -35,7 +36,7 @@ internal sealed class ConfigurationRewrite
     {
         null => RewriteSettings(),
         "" => "ERR The server is running without a config file",
-        var file => Write(() => DurableFiles.Rewrite(file, RedisConfRewriter.Rewrite(File.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.GetUserLines())))),
+        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.GetUserLines())))),
     };
 
     private static string? Write(Action write)

@@ -151,7 +151,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _aof.AwaitsFsync = () => _replication.AwaitsFsync || _engine.AwaitsFsync;
         foreach (var (name, value) in _settings.Parameters)
             ApplySetting(name, value);
-        _server.Rewrite = new ConfigurationRewrite(_settings, _engine).Rewrite;
+        _server.Rewrite = new ConfigurationRewrite(AkkaKv.Node.Machine.Real.Disk, _settings, _engine).Rewrite;
 
         // In a cluster it is not known yet which keys belong to an import.
         _startup.Begin(Self, _log, dropExpired: !_replication.IsReplica && _engine.Cluster is null, OnStartupLoaded);

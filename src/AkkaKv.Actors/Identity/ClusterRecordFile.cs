@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -9,14 +10,17 @@ using AkkaKv.Slots;
 namespace AkkaKv.Actors.Identity;
 
 /// <summary>The file of a process's <see cref="ClusterRecord"/>, in its own directory.</summary>
+/// <param name="disk">The disk.</param>
 /// <param name="directory">The directory.</param>
-internal sealed class ClusterRecordFile(string directory)
+internal sealed class ClusterRecordFile(IDisk disk, string directory)
 {
     /// <summary>The file's name.</summary>
     public const string Name = "cluster.json";
 
+    private readonly StateFile _file = new(disk, directory, Name);
+
     /// <summary>The file.</summary>
-    public string FilePath { get; } = Path.Combine(directory, Name);
+    public string FilePath => _file.FilePath;
 
     /// <summary>Reads the record.</summary>
     /// <param name="membership">
@@ -28,7 +32,7 @@ internal sealed class ClusterRecordFile(string directory)
     {
         try
         {
-            var record = File.Exists(FilePath) ? ClusterRecord.Decode(File.ReadAllBytes(FilePath)) : ClusterRecord.Blank;
+            var record = _file.Read() is { } bytes ? ClusterRecord.Decode(bytes) : ClusterRecord.Blank;
             if (membership is null)
                 return record;
             var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"akkakv cluster id\n{membership.Cluster.Secret}")))[..ClusterIds.Length];
@@ -47,8 +51,7 @@ internal sealed class ClusterRecordFile(string directory)
     {
         try
         {
-            Directory.CreateDirectory(directory);
-            DurableFiles.Write(FilePath, record.Encode());
+            _file.Write(record.Encode());
             return null;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)

@@ -142,7 +142,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
         {
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : _engine.GetFunctionLibraries(),
         };
-        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000) });
+        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000) }, AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers);
         _log.Info("A snapshot begins for {0} replicas", numbers.Count);
         var decided = new ReplicaInput.Decided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)

@@ -1,24 +1,27 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>quorum.json, in which a data node keeps its <see cref="QuorumMemory"/> beside its data.</summary>
-internal sealed class QuorumFile(string directory)
+internal sealed class QuorumFile(IDisk disk, string directory)
 {
+    private readonly StateFile _file = new(disk, directory, "quorum.json");
+
     /// <summary>Where it is.</summary>
-    public string FilePath { get; } = Path.Combine(directory, "quorum.json");
+    public string FilePath => _file.FilePath;
 
     /// <summary>Whether there is one.</summary>
-    public bool Exists => File.Exists(FilePath);
+    public bool Exists => _file.Exists;
 
     /// <summary>Reads it; null if there is none, or it says nothing: then the node does not count before a master has readmitted it.</summary>
     public QuorumMemory? Read()
     {
         try
         {
-            var memory = Exists ? JsonSerializer.Deserialize(File.ReadAllBytes(FilePath), QuorumJson.Default.QuorumMemory) : null;
+            var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumJson.Default.QuorumMemory) : null;
             return memory is { Format: QuorumMemory.CurrentFormat, Members: not null, History: not null, Boot: not null } ? memory : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
@@ -30,13 +33,7 @@ internal sealed class QuorumFile(string directory)
     /// <summary>Removes it durably. This needs no free space.</summary>
     /// <exception cref="IOException">It is still there, or may be back after a loss of power.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not remove it.</exception>
-    public void Remove()
-    {
-        if (!Directory.Exists(directory))
-            return;
-        File.Delete(FilePath);
-        DurableFiles.ForceDirectory(directory);
-    }
+    public void Remove() => _file.Delete();
 
     /// <summary>Replaces it.</summary>
     /// <param name="memory">The new content.</param>
@@ -45,16 +42,11 @@ internal sealed class QuorumFile(string directory)
     /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
     public void Write(QuorumMemory memory, bool isDurable)
     {
-        DurableFiles.CreateDirectory(directory);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumMemory);
         if (isDurable)
-        {
-            DurableFiles.Write(FilePath, bytes);
-            return;
-        }
-
-        File.WriteAllBytes(FilePath + ".new", bytes);
-        File.Move(FilePath + ".new", FilePath, overwrite: true);
+            _file.Write(bytes);
+        else
+            _file.WriteWithoutSync(bytes);
     }
 }
 

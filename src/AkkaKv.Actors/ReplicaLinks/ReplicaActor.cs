@@ -114,7 +114,7 @@ internal sealed class ReplicaActor : HandlerActor, IWithTimers
             return;
         }
 
-        if (Spools(() => _spool = new SnapshotSpool(_directory, _feed.Number)))
+        if (Spools(() => _spool = new SnapshotSpool(AkkaKv.Node.Machine.Real.Disk, _directory, _feed.Number)))
             AskForPiece();
     }
 

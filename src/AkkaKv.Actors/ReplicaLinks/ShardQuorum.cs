@@ -52,7 +52,7 @@ internal sealed class ShardQuorum
 
     public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history, string shardName)
     {
-        (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(directory), settings.ReplyTimeout);
+        (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(AkkaKv.Node.Machine.Real.Disk, directory), settings.ReplyTimeout);
         _text = new StandingText(shardName, _file.FilePath);
         _declared = [.. settings.Nodes.Select(node => node.ToString())];
         Standing = new QuorumStanding(new HostPort(gateway.ReachableHost, gateway.ReachablePort).ToString());

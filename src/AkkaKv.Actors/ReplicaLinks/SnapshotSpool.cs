@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.ReplicaLinks;
@@ -10,43 +11,53 @@ internal sealed class SnapshotSpool : IDisposable
 {
     private const int PieceLength = 256 * 1024;
 
-    private readonly FileStream _file;
+    private readonly IDiskFile _file;
+    private long _readBytes;
 
+    /// <param name="disk">The disk.</param>
     /// <param name="directory">Where the file is made.</param>
     /// <param name="number">A number that no other one has.</param>
     /// <exception cref="IOException">It cannot be made.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public SnapshotSpool(string directory, long number)
+    public SnapshotSpool(IDisk disk, string directory, long number)
     {
-        Directory.CreateDirectory(directory);
+        disk.CreateDirectory(directory);
         var path = Path.Combine(directory, $"replica-{number}.rdb.tmp");
-        _file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0, FileOptions.DeleteOnClose);
+        _file = disk.Open(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Delete, FileOptions.DeleteOnClose);
         if (!OperatingSystem.IsWindows())
-            File.Delete(path);
+            disk.Delete(path);
     }
 
     /// <summary>Bytes of the snapshot so far.</summary>
     public long Length { get; private set; }
 
     /// <summary>Whether everything was read again.</summary>
-    public bool IsAtEnd => _file.Position == Length;
+    public bool IsAtEnd => _readBytes == Length;
 
     /// <summary>Adds the next piece, which is empty afterwards.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     public void Write(OutputBuffer piece)
     {
-        Length += piece.Length;
         foreach (var segment in piece)
-            _file.Write(segment.Span);
+        {
+            _file.Write(segment.Span, Length);
+            Length += segment.Length;
+        }
+
         piece.Clear();
     }
 
     /// <summary>The snapshot is complete and is read from its beginning.</summary>
-    public void Rewind() => _file.Position = 0;
+    public void Rewind() => _readBytes = 0;
 
     /// <summary>Reads the next piece.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>
-    public void ReadTo(OutputBuffer output) => output.Advance(_file.Read(output.GetSpan(PieceLength)));
+    public void ReadTo(OutputBuffer output)
+    {
+        var count = _file.Read(output.GetSpan(PieceLength), _readBytes);
+        output.Advance(count);
+        _readBytes += count;
+    }
 
     public void Dispose() => _file.Dispose();
 }

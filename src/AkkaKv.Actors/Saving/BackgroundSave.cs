@@ -27,7 +27,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     public BackgroundSave(SnapshotDump dump, RdbFile file, IActorRef keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
-        _writer = new RdbFileWriter(file, GoOn, error => keyspace.Tell(new Written(this, error), ActorRefs.NoSender));
+        _writer = new RdbFileWriter(AkkaKv.Node.Machine.Real.Workers, file, GoOn, error => keyspace.Tell(new Written(this, error), ActorRefs.NoSender));
     }
 
     /// <summary>How many changes the data had had when the snapshot began.</summary>

@@ -69,7 +69,7 @@ internal sealed class NodePersistence
     public RdbFile File => _file;
 
     /// <summary>All data files of the node.</summary>
-    public DataFiles Files => new(_nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
+    public DataFiles Files => new(AkkaKv.Node.Machine.Real.Disk, _nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
 
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
@@ -294,8 +294,8 @@ internal sealed class NodePersistence
     private void Place(string directory, string fileName)
     {
         (_directory, _fileName) = (directory, fileName);
-        _file = new RdbFile(directory, fileName, ".new");
-        _backgroundFile = new RdbFile(directory, fileName, ".background.new");
+        _file = new RdbFile(AkkaKv.Node.Machine.Real.Disk, directory, fileName, ".new");
+        _backgroundFile = new RdbFile(AkkaKv.Node.Machine.Real.Disk, directory, fileName, ".background.new");
     }
 
     private bool Begin()
@@ -359,7 +359,7 @@ internal sealed class NodePersistence
         {
             FunctionLibraries = _engine.GetFunctionLibraries(),
         };
-        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse));
+        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers);
     }
 
     private void Saved(long changes)

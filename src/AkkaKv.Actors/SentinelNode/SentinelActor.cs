@@ -63,11 +63,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _tls = tls;
         _traffic = traffic;
         _cluster = new ClusterRemembered(settings.Cluster.Enabled ? ClusterIds.Pending : "", 0, ForeignNodes.None);
-        var file = new SentinelStateFile(settings.StateDirectory);
+        var file = new SentinelStateFile(_machine.Disk, settings.StateDirectory);
         _journal = new SentinelStateJournal(file, SentinelConfiguration.Identify(settings, file.Read(), _machine.Random), _machine.Workers, _log.AsLog());
         if (settings is { ConfigFile: { Length: > 0 } path, Membership: null })
         {
-            _confFile = new SentinelConfFile(settings, path, _machine.Workers, _log.AsLog());
+            _confFile = new SentinelConfFile(_machine.Disk, settings, path, _machine.Workers, _log.AsLog());
             _journal.Written = _confFile.Keep;
             _confFile.Keep(_journal.State);
         }
@@ -116,7 +116,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// <exception cref="NodeStartException">The sentinel's memory cannot be read or written; better no sentinel than one that votes twice.</exception>
     public static Props Props(Machine machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
-        var file = new SentinelStateFile(settings.StateDirectory);
+        var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
         try
         {
             file.Write(SentinelConfiguration.Identify(settings, file.Read(), machine.Random));

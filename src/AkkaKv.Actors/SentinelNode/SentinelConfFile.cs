@@ -12,11 +12,12 @@ namespace AkkaKv.Actors.SentinelNode;
 /// The sentinel.conf that a sentinel was started with. As Redis's sentinel does, it writes there what it learns: people and scripts look into that file for the master. What counts at the next start is
 /// the sentinel's own state, so a file that cannot be written is no problem, and nothing waits for it.
 /// </summary>
+/// <param name="disk">The disk.</param>
 /// <param name="settings">The node's settings.</param>
 /// <param name="path">The file.</param>
-/// <param name="workers">Write it.</param>
+/// <param name="workers">Writes it in the background.</param>
 /// <param name="log">Told once if it cannot be written.</param>
-internal sealed class SentinelConfFile(NodeSettings settings, string path, IWorkers workers, ILog log)
+internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string path, IWorkers workers, ILog log)
 {
     /// <summary>Changes come several at a time.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(100);
@@ -41,10 +42,10 @@ internal sealed class SentinelConfFile(NodeSettings settings, string path, IWork
                 return;
             try
             {
-                byte[] old = File.ReadAllBytes(path);
+                byte[] old = disk.ReadAllBytes(path);
                 byte[] next = RedisConfRewriter.Rewrite(old, Lines(state));
                 if (!old.AsSpan().SequenceEqual(next))
-                    DurableFiles.Rewrite(path, next);
+                    DurableFiles.Rewrite(disk, path, next);
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
             {

@@ -1,19 +1,16 @@
-using AkkaKv.Actors.Saving;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>
-/// What a sentinel remembers, in a file of its own: written to a temporary file, forced to the disk, and renamed over the old one, so that there is
-/// a whole state at every moment.
-/// </summary>
-internal sealed class SentinelStateFile(string directory)
+/// <summary>sentinel.json, in which a sentinel keeps its <see cref="SentinelState"/>.</summary>
+internal sealed class SentinelStateFile(IDisk disk, string directory)
 {
-    private const string FileName = "sentinel.json";
+    private readonly StateFile _file = new(disk, directory, "sentinel.json");
 
     /// <summary>The file.</summary>
-    public string FilePath { get; } = Path.Combine(directory, FileName);
+    public string FilePath => _file.FilePath;
 
     /// <summary>Reads the state; null when there is none yet.</summary>
     /// <exception cref="FormatException">The file is damaged; its path is in the message.</exception>
@@ -21,11 +18,11 @@ internal sealed class SentinelStateFile(string directory)
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public SentinelState? Read()
     {
-        if (!File.Exists(FilePath))
+        if (_file.Read() is not { } bytes)
             return null;
         try
         {
-            return SentinelStateCodec.Decode(File.ReadAllBytes(FilePath));
+            return SentinelStateCodec.Decode(bytes);
         }
         catch (FormatException problem)
         {
@@ -36,9 +33,5 @@ internal sealed class SentinelStateFile(string directory)
     /// <summary>Replaces the state; when it returns, the new one survives a loss of power.</summary>
     /// <exception cref="IOException">It could not be written; the old one is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
-    public void Write(SentinelState state)
-    {
-        Directory.CreateDirectory(directory);
-        DurableFiles.Write(FilePath, SentinelStateCodec.Encode(state));
-    }
+    public void Write(SentinelState state) => _file.Write(SentinelStateCodec.Encode(state));
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -19,11 +20,11 @@ internal sealed partial record NodeHome(string Folder, string? Address)
     public string? Port => Address is null ? null : PortOf(Address);
 
     /// <summary>All directories below <paramref name="dataDir"/> that hold something of a process.</summary>
-    public static IReadOnlyList<NodeHome> All(string dataDir, Func<string, bool> hasFiles)
+    public static IReadOnlyList<NodeHome> All(IDisk disk, string dataDir, Func<string, bool> hasFiles)
     {
         try
         {
-            return [.. Directory.EnumerateDirectories(dataDir).Where(hasFiles).Select(Of).OrderBy(home => home.Folder, StringComparer.Ordinal)];
+            return [.. disk.ListDirectories(dataDir).Where(hasFiles).Select(directory => Of(disk, directory)).OrderBy(home => home.Folder, StringComparer.Ordinal)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -37,19 +38,19 @@ internal sealed partial record NodeHome(string Folder, string? Address)
 
     /// <summary>Notes who uses a directory now.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public static void Note(string directory, string address)
+    public static void Note(IDisk disk, string directory, string address)
     {
-        if (Of(directory).Address != address)
-            DurableFiles.Write(Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
+        if (Of(disk, directory).Address != address)
+            DurableFiles.Write(disk, Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
     }
 
     /// <summary>Reads whose a directory is. One without a note was made for the process of its name: an address, if it looks like one.</summary>
-    public static NodeHome Of(string directory)
+    public static NodeHome Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);
         try
         {
-            using var note = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(directory, FileName)));
+            using var note = JsonDocument.Parse(disk.ReadAllBytes(Path.Combine(directory, FileName)));
             return new NodeHome(folder, note.RootElement.GetProperty("address").GetString());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException)

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -16,17 +17,17 @@ internal sealed record StateChoice(string Folder, string? Before = null)
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeHome.PortOf(Before) != NodeHome.PortOf(settings.Name);
 
     /// <summary>Chooses for a process; looks, and changes nothing.</summary>
-    public static StateChoice Of(NodeSettings settings)
+    public static StateChoice Of(IDisk disk, NodeSettings settings)
     {
         if (settings.OwnsDataDir)
             return new StateChoice("");
         if (settings.IsNamed)
             return new StateChoice(settings.Name);
-        var homes = NodeHome.All(settings.DataDir, directory => StateFiles.HasAny(directory, settings));
+        var homes = NodeHome.All(disk, settings.DataDir, directory => StateFiles.HasAny(disk, directory, settings));
         if (homes.FirstOrDefault(home => home.Address == settings.Name) is { } own)
             return new StateChoice(own.Folder);
         var unnamed = homes.Where(home => home.Address is not null).ToList();
-        if (unnamed is [var only] && MayTake(only, settings) && !StateDirectory.IsInUse(Path.Combine(settings.DataDir, only.Folder)))
+        if (unnamed is [var only] && MayTake(only, settings) && !StateDirectory.IsInUse(disk, Path.Combine(settings.DataDir, only.Folder)))
             return new StateChoice(only.Folder, only.Address);
         return new StateChoice(FreeFolder(settings, homes));
     }

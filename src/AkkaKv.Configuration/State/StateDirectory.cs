@@ -1,5 +1,7 @@
 using AkkaKv.Actors.Composition;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -15,6 +17,8 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>Somebody may only have looked whether a directory is in use.</summary>
     private static readonly TimeSpan LookTimeMax = TimeSpan.FromMilliseconds(300);
 
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
+
     private static readonly TimeSpan ChoosingTimeMax = TimeSpan.FromSeconds(30);
 
     /// <summary>The process that had a directory at another port may be about to start as well.</summary>
@@ -23,10 +27,10 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>The lock in a directory that is not the process's alone to fill.</summary>
     private const string HiddenLockName = ".akkakv-lock";
 
-    private readonly FileStream? _lock;
-    private FileStream? _clusterFileLock;
+    private readonly IDiskFile? _lock;
+    private IDiskFile? _clusterFileLock;
 
-    private StateDirectory(FileStream? held) => _lock = held;
+    private StateDirectory(IDiskFile? held) => _lock = held;
 
     /// <summary>Whether another process has its files there, too: of two RDB files of one name the last one that is saved stays.</summary>
     public bool IsShared => _lock is null;
@@ -36,15 +40,15 @@ internal sealed class StateDirectory : IDisposable
     /// again, as a part of it is there.
     /// </summary>
     /// <exception cref="NodeStartException">It cannot be made or written, or another process has it.</exception>
-    public static StateDirectory? Open(NodeSettings settings)
+    public static StateDirectory? Open(Machine machine, NodeSettings settings)
     {
-        if (OpenAlone(settings) is not { } opened)
+        if (OpenAlone(machine, settings) is not { } opened)
             return null;
         if ((settings.Membership?.Path ?? settings.AwaitedCluster?.File) is not { } clusterFile)
             return opened;
         try
         {
-            opened._clusterFileLock = Lock($"{clusterFile}.lock", LookTimeMax);
+            opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LookTimeMax);
             return opened;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -56,22 +60,22 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    private static StateDirectory? OpenAlone(NodeSettings settings)
+    private static StateDirectory? OpenAlone(Machine machine, NodeSettings settings)
     {
         try
         {
-            DurableFiles.CreateDirectory(settings.DataDir);
+            DurableFiles.CreateDirectory(machine.Disk, settings.DataDir);
             if (settings.OwnsDataDir)
-                return new StateDirectory(TakeUnlessShared(settings));
+                return new StateDirectory(TakeUnlessShared(machine, settings));
             if (settings.IsNamed)
-                return new StateDirectory(Take(settings.StateDirectory));
-            if (StateChoice.Of(settings).HasOtherPort(settings))
-                Thread.Sleep(OwnerTimeMax);
-            using FileStream choosing = Lock(Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
-            if (StateChoice.Of(settings).Folder != settings.StateFolder)
+                return new StateDirectory(Take(machine, settings.StateDirectory));
+            if (StateChoice.Of(machine.Disk, settings).HasOtherPort(settings))
+                Pause(machine, OwnerTimeMax);
+            using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
+            if (StateChoice.Of(machine.Disk, settings).Folder != settings.StateFolder)
                 return null;
-            FileStream held = Take(settings.StateDirectory);
-            NodeHome.Note(settings.StateDirectory, settings.Name);
+            IDiskFile held = Take(machine, settings.StateDirectory);
+            NodeHome.Note(machine.Disk, settings.StateDirectory, settings.Name);
             return new StateDirectory(held);
         }
         catch (UnauthorizedAccessException)
@@ -89,11 +93,11 @@ internal sealed class StateDirectory : IDisposable
     }
 
     /// <summary>Whether a process has a directory open.</summary>
-    public static bool IsInUse(string path)
+    public static bool IsInUse(IDisk disk, string path)
     {
         try
         {
-            new FileStream(Path.Combine(path, LockName), FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
+            disk.Open(Path.Combine(path, LockName), FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
             return false;
         }
         catch (FileNotFoundException)
@@ -116,11 +120,11 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>
     /// Several servers may be started from one directory, as Redis's are that have no <c>dir</c>. They get in each other's way only with append-only files.
     /// </summary>
-    private static FileStream? TakeUnlessShared(NodeSettings settings)
+    private static IDiskFile? TakeUnlessShared(Machine machine, NodeSettings settings)
     {
         try
         {
-            return Lock(Path.Combine(settings.DataDir, HiddenLockName), LookTimeMax);
+            return Lock(machine, Path.Combine(settings.DataDir, HiddenLockName), LookTimeMax);
         }
         catch (IOException e) when (IsHeld(e) && !settings.Persistence.AppendOnly)
         {
@@ -128,27 +132,29 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    private static FileStream Take(string path)
+    private static IDiskFile Take(Machine machine, string path)
     {
-        DurableFiles.CreateDirectory(path);
-        return Lock(Path.Combine(path, LockName), LookTimeMax);
+        DurableFiles.CreateDirectory(machine.Disk, path);
+        return Lock(machine, Path.Combine(path, LockName), LookTimeMax);
     }
 
     /// <summary>The lock is the system's, on the open file: it ends with the process however that ends.</summary>
-    private static FileStream Lock(string file, TimeSpan timeMax)
+    private static IDiskFile Lock(Machine machine, string file, TimeSpan timeMax)
     {
-        for (long until = Environment.TickCount64 + (long)timeMax.TotalMilliseconds; ; Thread.Sleep(10))
+        for (long until = machine.Clock.MonotonicMs + (long)timeMax.TotalMilliseconds; ; Pause(machine, RetryInterval))
         {
             try
             {
-                return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                return machine.Disk.Open(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             }
-            catch (IOException e) when (IsHeld(e) && Environment.TickCount64 < until)
+            catch (IOException e) when (IsHeld(e) && machine.Clock.MonotonicMs < until)
             {
                 // Once more.
             }
         }
     }
+
+    private static void Pause(Machine machine, TimeSpan time) => machine.Workers.WaitUntil(static () => false, time);
 
     /// <summary>.NET reports a lock that another process holds as EWOULDBLOCK (11), or as a sharing violation on Windows.</summary>
     private static bool IsHeld(IOException e) => e.HResult is 11 or unchecked((int)0x80070020);

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -6,23 +7,23 @@ namespace AkkaKv.Configuration.State;
 internal static class StateFiles
 {
     /// <summary>The data that a node with these settings would load from a directory: the names of an RDB file and of an append-only file.</summary>
-    public static IReadOnlyList<string> Data(string directory, NodeSettings settings)
+    public static IReadOnlyList<string> Data(IDisk disk, string directory, NodeSettings settings)
     {
         var found = new List<string>();
-        if (File.Exists(Path.Combine(directory, settings.Persistence.FileName)))
+        if (disk.FileExists(Path.Combine(directory, settings.Persistence.FileName)))
             found.Add(settings.Persistence.FileName);
         var appendOnly = Path.Combine(directory, settings.Persistence.AppendDirectoryName);
-        if (Directory.Exists(appendOnly) && Directory.EnumerateFiles(appendOnly, "*.manifest").Any())
+        if (disk.DirectoryExists(appendOnly) && disk.ListFiles(appendOnly).Any(path => path.EndsWith(".manifest", StringComparison.Ordinal)))
             found.Add(settings.Persistence.AppendDirectoryName);
 
         // A Redis before 7 has its append-only file here.
-        if (File.Exists(Path.Combine(directory, settings.Persistence.AppendFileName)))
+        if (disk.FileExists(Path.Combine(directory, settings.Persistence.AppendFileName)))
             found.Add(settings.Persistence.AppendFileName);
         return found;
     }
 
     /// <summary>Whether a process of the same roles has left anything that counts.</summary>
-    public static bool HasAny(string directory, NodeSettings settings) =>
-        (settings.Has(RoleSet.Data) && (Data(directory, settings).Count > 0 || File.Exists(Path.Combine(directory, "settings.json")) || File.Exists(Path.Combine(directory, PlaceFile.Name))))
-        || (settings.Has(RoleSet.Sentinel) && File.Exists(Path.Combine(directory, "sentinel.json")));
+    public static bool HasAny(IDisk disk, string directory, NodeSettings settings) =>
+        (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json")) || disk.FileExists(Path.Combine(directory, PlaceFile.Name))))
+        || (settings.Has(RoleSet.Sentinel) && disk.FileExists(Path.Combine(directory, "sentinel.json")));
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Actors.Composition;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -15,31 +16,31 @@ internal static class StrayData
 
     /// <summary>Looks for them, before the node loads its files. Its directory must be held.</summary>
     /// <exception cref="NodeStartException">They are meant for this node, and cannot be copied.</exception>
-    public static void Look(NodeSettings settings, ILogger log)
+    public static void Look(IDisk disk, NodeSettings settings, ILogger log)
     {
         if (!settings.Has(RoleSet.Data))
             return;
         // CONFIG SET dir, kept by CONFIG REWRITE: a disk that is not mounted must not look like a node without data.
         if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)
         {
-            if (!Directory.Exists(elsewhere))
+            if (!disk.DirectoryExists(elsewhere))
                 throw new NodeStartException($"akkakv.parameters.dir: there is no directory {elsewhere}");
             return;
         }
 
         string directory = settings.StateDirectory;
-        IReadOnlyList<string> own = StateFiles.Data(directory, settings);
-        IReadOnlyList<string> given = settings.OwnsDataDir ? [] : StateFiles.Data(settings.DataDir, settings);
+        IReadOnlyList<string> own = StateFiles.Data(disk, directory, settings);
+        IReadOnlyList<string> given = settings.OwnsDataDir ? [] : StateFiles.Data(disk, settings.DataDir, settings);
         string[] others =
         [
-            .. NodeHome.All(settings.DataDir, path => StateFiles.Data(path, settings).Count > 0)
+            .. NodeHome.All(disk, settings.DataDir, path => StateFiles.Data(disk, path, settings).Count > 0)
                 .Select(home => home.Folder)
                 .Where(folder => folder != settings.StateFolder),
         ];
         if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
         {
             // What is loaded comes first: if this is interrupted, the next start finds it there.
-            Copy(settings.DataDir, directory, given.OrderBy(name => name == settings.Persistence.FileName == settings.Persistence.AppendOnly));
+            Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Persistence.FileName == settings.Persistence.AppendOnly));
             NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
             own = given;
         }
@@ -55,7 +56,7 @@ internal static class StrayData
     }
 
     /// <summary>Copies: who put them there may need them again. What has its name is whole.</summary>
-    private static void Copy(string from, string to, IEnumerable<string> names)
+    private static void Copy(IDisk disk, string from, string to, IEnumerable<string> names)
     {
         try
         {
@@ -63,23 +64,23 @@ internal static class StrayData
             {
                 string source = Path.Combine(from, name);
                 string target = Path.Combine(to, name);
-                if (File.Exists(source))
+                if (disk.FileExists(source))
                 {
-                    DurableFiles.Copy(source, target + Unfinished);
-                    DurableFiles.Replace(target + Unfinished, target);
+                    DurableFiles.Copy(disk, source, target + Unfinished);
+                    DurableFiles.Replace(disk, target + Unfinished, target);
                     continue;
                 }
 
-                if (Directory.Exists(target + Unfinished))
-                    Directory.Delete(target + Unfinished, recursive: true);
-                Directory.CreateDirectory(target + Unfinished);
-                foreach (string file in Directory.EnumerateFiles(source))
-                    DurableFiles.Copy(file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
-                DurableFiles.ForceDirectory(target + Unfinished);
-                if (Directory.Exists(target))
-                    Directory.Delete(target);
-                Directory.Move(target + Unfinished, target);
-                DurableFiles.ForceDirectory(to);
+                if (disk.DirectoryExists(target + Unfinished))
+                    disk.DeleteDirectory(target + Unfinished, recursive: true);
+                disk.CreateDirectory(target + Unfinished);
+                foreach (string file in disk.ListFiles(source))
+                    DurableFiles.Copy(disk, file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                disk.SyncDirectory(target + Unfinished);
+                if (disk.DirectoryExists(target))
+                    disk.DeleteDirectory(target);
+                disk.MoveDirectory(target + Unfinished, target);
+                disk.SyncDirectory(to);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,4 +1,5 @@
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
@@ -18,10 +19,11 @@ public enum RewriteKind
 /// <summary>
 /// The directory of an append-only file: its manifest, which is replaced as a whole and durably, and its files. Any thread may call it; one change is made at a time.
 /// </summary>
+/// <param name="disk">The disk.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
 /// <param name="directoryName"><c>appenddirname</c>.</param>
 /// <param name="fileName"><c>appendfilename</c>.</param>
-public sealed class AofDirectory(string nodeDirectory, string directoryName, string fileName)
+public sealed class AofDirectory(IDisk disk, string nodeDirectory, string directoryName, string fileName)
 {
     private readonly string _nodeDirectory = Path.GetFullPath(nodeDirectory);
     private readonly Lock _gate = new();
@@ -30,9 +32,6 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
 
     /// <summary>Where it is.</summary>
     public string DirectoryPath { get; } = Path.Combine(Path.GetFullPath(nodeDirectory), directoryName);
-
-    /// <summary>Puts a file in another's place, durably. It may fail when it has done so already, and only the disk has not taken it.</summary>
-    public Action<string, string> Replace { get; init; } = DurableFiles.Replace;
 
     /// <summary>The names of the files.</summary>
     public AofFileNames Names { get; } = new(fileName);
@@ -54,11 +53,11 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     {
         lock (_gate)
         {
-            _manifest = File.Exists(ManifestPath) ? AofManifest.Parse(File.ReadAllBytes(ManifestPath)) : AofManifest.Empty;
+            _manifest = disk.FileExists(ManifestPath) ? AofManifest.Parse(disk.ReadAllBytes(ManifestPath)) : AofManifest.Empty;
             Upgrade();
             foreach (var file in _manifest.Loaded)
             {
-                if (!File.Exists(PathOf(file.Name)))
+                if (!disk.FileExists(PathOf(file.Name)))
                     throw new AofFormatException($"the manifest names {file.Name}, which is not there");
             }
         }
@@ -70,10 +69,10 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
         lock (_gate)
         {
             RemoveHistory();
-            if (!Directory.Exists(DirectoryPath))
+            if (!disk.DirectoryExists(DirectoryPath))
                 return;
-            foreach (var path in Directory.EnumerateFiles(DirectoryPath).Where(path => Names.IsLeftover(Path.GetFileName(path))).ToList())
-                DurableFiles.TryDelete(path);
+            foreach (var path in disk.ListFiles(DirectoryPath).Where(path => Names.IsLeftover(Path.GetFileName(path))))
+                DurableFiles.TryDelete(disk, path);
         }
     }
 
@@ -83,7 +82,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     public IAofFile Continue()
     {
         lock (_gate)
-            return _manifest.Increments.Count > 0 ? AofFile.Open(PathOf(_manifest.Increments[^1].Name)) : AddIncrement();
+            return _manifest.Increments.Count > 0 ? AofFile.Open(disk, PathOf(_manifest.Increments[^1].Name)) : AddIncrement();
     }
 
     /// <summary>
@@ -116,10 +115,11 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     }
 
     /// <summary>The base that the file of <see cref="BeginFresh"/> was to follow does not come.</summary>
-    public void DropFresh() => DurableFiles.TryDelete(PathOf(Names.TemporaryIncrement));
+    public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
     /// <summary>The file for the next base. When it is committed, <see cref="Complete"/> has been called.</summary>
     public RdbFile NextBase(RewriteKind kind) => new(
+        disk,
         DirectoryPath,
         Names.Base(Manifest.LastBaseSequence + 1),
         $".{Interlocked.Increment(ref _baseCount)}{AofFileNames.UnfinishedBaseSuffix}",
@@ -141,7 +141,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
             try
             {
                 if (kind == RewriteKind.Fresh)
-                    Replace(PathOf(Names.TemporaryIncrement), PathOf(next.Increments[^1].Name));
+                    DurableFiles.Replace(disk, PathOf(Names.TemporaryIncrement), PathOf(next.Increments[^1].Name));
                 Persist(next);
             }
             catch
@@ -159,7 +159,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     {
         var manifest = Manifest;
         var last = manifest.Increments.Count > 0 ? manifest.Increments[^1] : null;
-        return manifest.Loaded.Where(file => file != last).Sum(file => new FileInfo(PathOf(file.Name)) is { Exists: true } found ? found.Length : 0);
+        return manifest.Loaded.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
     }
 
     private AofFile AddIncrement()
@@ -182,16 +182,16 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
 
     private void Ensure()
     {
-        if (Directory.Exists(DirectoryPath))
+        if (disk.DirectoryExists(DirectoryPath))
             return;
-        Directory.CreateDirectory(DirectoryPath);
-        DurableFiles.ForceDirectory(_nodeDirectory);
+        disk.CreateDirectory(DirectoryPath);
+        disk.SyncDirectory(_nodeDirectory);
     }
 
     private void Upgrade()
     {
         var old = Path.Combine(_nodeDirectory, Names.Single);
-        if (!File.Exists(old))
+        if (!disk.FileExists(old))
             return;
         if (_manifest.IsEmpty)
         {
@@ -200,24 +200,24 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
         }
 
         // Also where an earlier upgrade ended between the two steps.
-        if (_manifest.Base?.Name == Names.Single && !File.Exists(PathOf(Names.Single)))
+        if (_manifest.Base?.Name == Names.Single && !disk.FileExists(PathOf(Names.Single)))
         {
-            File.Move(old, PathOf(Names.Single));
-            DurableFiles.ForceDirectory(DirectoryPath);
-            DurableFiles.ForceDirectory(_nodeDirectory);
+            disk.Move(old, PathOf(Names.Single));
+            disk.SyncDirectory(DirectoryPath);
+            disk.SyncDirectory(_nodeDirectory);
         }
     }
 
     private void Persist(AofManifest next)
     {
         var temporary = PathOf(Names.TemporaryManifest);
-        using (var file = AofFile.Create(temporary))
+        using (var file = AofFile.Create(disk, temporary))
         {
             file.Write(next.ToBytes());
             file.Force();
         }
 
-        Replace(temporary, ManifestPath);
+        DurableFiles.Replace(disk, temporary, ManifestPath);
         _manifest = next;
     }
 
@@ -229,10 +229,10 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     {
         try
         {
-            if (File.Exists(ManifestPath) && File.ReadAllBytes(ManifestPath).AsSpan().SequenceEqual(failed.ToBytes()))
+            if (disk.FileExists(ManifestPath) && disk.ReadAllBytes(ManifestPath).AsSpan().SequenceEqual(failed.ToBytes()))
                 PutBack();
             foreach (var file in failed.Loaded.Except(_manifest.Loaded))
-                DurableFiles.TryDelete(PathOf(file.Name));
+                DurableFiles.TryDelete(disk, PathOf(file.Name));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -243,7 +243,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     private void PutBack()
     {
         if (_manifest.IsEmpty)
-            File.Delete(ManifestPath);
+            disk.Delete(ManifestPath);
         else
             Persist(_manifest);
     }
@@ -253,7 +253,7 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
         if (_manifest.History.Count == 0)
             return;
         foreach (var file in _manifest.History)
-            DurableFiles.TryDelete(PathOf(file.Name));
+            DurableFiles.TryDelete(disk, PathOf(file.Name));
         try
         {
             Persist(_manifest.WithoutHistory());
@@ -265,9 +265,9 @@ public sealed class AofDirectory(string nodeDirectory, string directoryName, str
     }
 
     /// <summary>A new file: not the contents of one of that name, which a writer that has not ended yet may still have open.</summary>
-    private static AofFile CreateAnew(string path)
+    private AofFile CreateAnew(string path)
     {
-        DurableFiles.TryDelete(path);
-        return AofFile.Create(path);
+        DurableFiles.TryDelete(disk, path);
+        return AofFile.Create(disk, path);
     }
 }

@@ -1,4 +1,4 @@
-using Microsoft.Win32.SafeHandles;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
@@ -9,15 +9,15 @@ public static class AofEnd
     /// <param name="file">The increment.</param>
     /// <param name="offset">Where its last whole block ends; less than its size.</param>
     /// <exception cref="IOException">The disk is broken.</exception>
-    public static bool IsZeroed(SafeFileHandle file, long offset)
+    public static bool IsZeroed(IDiskFile file, long offset)
     {
-        var size = RandomAccess.GetLength(file);
+        var size = file.Length;
         Span<byte> bytes = stackalloc byte[AofChecksum.LineLengthMax];
-        if (RandomAccess.Read(file, bytes[..1], size - 1) == 0 || bytes[0] != 0)
+        if (file.Read(bytes[..1], size - 1) == 0 || bytes[0] != 0)
             return false;
 
         // Commands without a checksum line do not say how long they were meant to be.
-        var rest = bytes[..RandomAccess.Read(file, bytes, offset)];
+        var rest = bytes[..file.Read(bytes, offset)];
         if (rest is not [(byte)'#' or 0, ..])
             return false;
         var line = rest[..(rest.IndexOf((byte)'\n') + 1)];

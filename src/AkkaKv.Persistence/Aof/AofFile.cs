@@ -1,20 +1,19 @@
-using AkkaKv.Persistence.Files;
-using Microsoft.Win32.SafeHandles;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>A file of commands on the disk.</summary>
 public sealed class AofFile : IAofFile
 {
-    private readonly SafeFileHandle _handle;
+    private readonly IDiskFile _file;
     private long _length;
     private bool _isTorn;
 
-    private AofFile(string path, FileMode mode)
+    private AofFile(IDisk disk, string path, FileMode mode)
     {
         FilePath = path;
-        _handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        _length = RandomAccess.GetLength(_handle);
+        _file = disk.Open(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        _length = _file.Length;
     }
 
     /// <inheritdoc/>
@@ -26,12 +25,12 @@ public sealed class AofFile : IAofFile
     /// <summary>A new file, in the place of one of that name.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public static AofFile Create(string path) => new(path, FileMode.Create);
+    public static AofFile Create(IDisk disk, string path) => new(disk, path, FileMode.Create);
 
     /// <summary>A file that is there, to be continued.</summary>
     /// <exception cref="IOException">It cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public static AofFile Open(string path) => new(path, FileMode.Open);
+    public static AofFile Open(IDisk disk, string path) => new(disk, path, FileMode.Open);
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)
@@ -41,7 +40,7 @@ public sealed class AofFile : IAofFile
             Truncate(_length);
         try
         {
-            RandomAccess.Write(_handle, bytes, _length);
+            _file.Write(bytes, _length);
         }
         catch (IOException)
         {
@@ -54,18 +53,18 @@ public sealed class AofFile : IAofFile
     }
 
     /// <inheritdoc/>
-    public void Force() => DurableFiles.Force(_handle);
+    public void Force() => _file.Sync();
 
     /// <inheritdoc/>
     public void Truncate(long length)
     {
-        RandomAccess.SetLength(_handle, length);
+        _file.SetLength(length);
         Volatile.Write(ref _length, length);
         _isTorn = false;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _handle.Dispose();
+    public void Dispose() => _file.Dispose();
 
     private void TryTruncate()
     {

@@ -1,18 +1,19 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
 /// The data files of a node as one set, which can be kept aside before it is overwritten. A kept set has the layout of a node's directory, so a server can be started on a copy of it.
 /// </summary>
+/// <param name="disk">The disk.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
 /// <param name="rdbPath">The RDB file.</param>
 /// <param name="appendDirectoryName"><c>appenddirname</c>.</param>
 /// <param name="appendFileName"><c>appendfilename</c>.</param>
-public sealed class DataFiles(string nodeDirectory, string rdbPath, string appendDirectoryName, string appendFileName)
+public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, string appendDirectoryName, string appendFileName)
 {
     /// <summary>The directory, in the node's, that holds one directory for each kept set. The product never deletes a set.</summary>
     public const string KeptName = "kept";
@@ -35,31 +36,31 @@ public sealed class DataFiles(string nodeDirectory, string rdbPath, string appen
     {
         var manifest = ReadManifest();
         var appendFiles = AppendFiles();
-        string[] singleFiles = [.. new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single) }.Where(File.Exists)];
+        string[] singleFiles = [.. new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single) }.Where(disk.FileExists)];
         if (appendFiles.Length == 0 && singleFiles.Length == 0)
             return null;
 
         var root = Path.Combine(nodeDirectory, KeptName);
-        DurableFiles.CreateDirectory(root);
+        DurableFiles.CreateDirectory(disk, root);
 
         // Its files are only links to, or copies of, files that were not overwritten afterwards.
         var unfinished = Path.Combine(root, "unfinished");
-        if (Directory.Exists(unfinished))
-            Directory.Delete(unfinished, recursive: true);
-        Directory.CreateDirectory(unfinished);
+        if (disk.DirectoryExists(unfinished))
+            disk.DeleteDirectory(unfinished, recursive: true);
+        disk.CreateDirectory(unfinished);
         foreach (var file in singleFiles)
             Link(file, unfinished);
         if (appendFiles.Length > 0)
             KeepAppendFiles(appendFiles, Path.Combine(unfinished, appendDirectoryName), keepsAppending ? LastIncrement(manifest) : null);
         if (!ReadManifest().AsSpan().SequenceEqual(manifest))
             throw new IOException("the append-only file was rewritten meanwhile");
-        if (File.Exists(Path.Combine(nodeDirectory, QuorumName)))
-            DurableFiles.Copy(Path.Combine(nodeDirectory, QuorumName), Path.Combine(unfinished, QuorumName));
-        DurableFiles.Write(Path.Combine(unfinished, ReasonName), Encoding.UTF8.GetBytes($"Kept because {reason}.\n"));
+        if (disk.FileExists(Path.Combine(nodeDirectory, QuorumName)))
+            DurableFiles.Copy(disk, Path.Combine(nodeDirectory, QuorumName), Path.Combine(unfinished, QuorumName));
+        DurableFiles.Write(disk, Path.Combine(unfinished, ReasonName), Encoding.UTF8.GetBytes($"Kept because {reason}.\n"));
 
         var kept = FreeName(root, now);
-        Directory.Move(unfinished, kept);
-        DurableFiles.ForceDirectory(root);
+        disk.MoveDirectory(unfinished, kept);
+        disk.SyncDirectory(root);
         return kept;
     }
 
@@ -71,56 +72,53 @@ public sealed class DataFiles(string nodeDirectory, string rdbPath, string appen
         var kept = Keep(reason, now, keepsAppending: false);
 
         // Older data go first, so that a start after an interruption does not fall back on them.
-        foreach (var path in new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single), ManifestPath }.Where(File.Exists))
+        foreach (var path in new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single), ManifestPath }.Where(disk.FileExists))
         {
-            File.Delete(path);
-            DurableFiles.ForceDirectory(Path.GetDirectoryName(path)!);
+            disk.Delete(path);
+            disk.SyncDirectory(Path.GetDirectoryName(path)!);
         }
 
         foreach (var path in AppendFiles().Where(path => Path.GetFileName(path).StartsWith(_names.Single, StringComparison.Ordinal)))
-            File.Delete(path);
+            disk.Delete(path);
         return kept;
     }
 
-    private static string FreeName(string root, DateTimeOffset now)
+    private string FreeName(string root, DateTimeOffset now)
     {
         var first = Path.Combine(root, now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
         var name = first;
-        for (var number = 2; Path.Exists(name); number++)
+        for (var number = 2; disk.Exists(name); number++)
             name = string.Create(CultureInfo.InvariantCulture, $"{first}-{number}");
         return name;
     }
 
     private static string? LastIncrement(byte[] manifest) => manifest.Length > 0 && AofManifest.Parse(manifest).Increments is [.., var last] ? last.Name : null;
 
-    private static void KeepAppendFiles(string[] files, string directory, string? growing)
+    private void KeepAppendFiles(string[] files, string directory, string? growing)
     {
-        Directory.CreateDirectory(directory);
+        disk.CreateDirectory(directory);
         foreach (var file in files)
         {
             if (Path.GetFileName(file) == growing)
-                DurableFiles.Copy(file, Path.Combine(directory, growing));
+                DurableFiles.Copy(disk, file, Path.Combine(directory, growing));
             else
                 Link(file, directory);
         }
 
-        DurableFiles.ForceDirectory(directory);
+        disk.SyncDirectory(directory);
     }
 
-    private static void Link(string file, string directory)
+    private void Link(string file, string directory)
     {
         var target = Path.Combine(directory, Path.GetFileName(file));
-        var source = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
-        if (OperatingSystem.IsWindows() || HardLink(source, target) != 0)
-            File.Copy(source, target);
-        DurableFiles.Force(target);
+        var source = disk.ResolveLinks(file);
+        if (!disk.TryLink(source, target))
+            disk.Copy(source, target);
+        DurableFiles.Sync(disk, target);
     }
 
-    private byte[] ReadManifest() => File.Exists(ManifestPath) ? File.ReadAllBytes(ManifestPath) : [];
+    private byte[] ReadManifest() => disk.FileExists(ManifestPath) ? disk.ReadAllBytes(ManifestPath) : [];
 
     private string[] AppendFiles() =>
-        Directory.Exists(_appendDirectory) ? [.. Directory.EnumerateFiles(_appendDirectory).Where(path => !_names.IsLeftover(Path.GetFileName(path)))] : [];
-
-    [DllImport("libc", EntryPoint = "link")]
-    private static extern int HardLink([MarshalAs(UnmanagedType.LPUTF8Str)] string source, [MarshalAs(UnmanagedType.LPUTF8Str)] string target);
+        disk.DirectoryExists(_appendDirectory) ? [.. disk.ListFiles(_appendDirectory).Where(path => !_names.IsLeftover(Path.GetFileName(path)))] : [];
 }

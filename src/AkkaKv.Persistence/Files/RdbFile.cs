@@ -1,19 +1,23 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
 /// A node's RDB file. A new one is written beside it and takes its place when it is whole and on the disk, so that there is a whole file at every moment.
 /// </summary>
+/// <param name="disk">The disk.</param>
 /// <param name="directory">The node's directory.</param>
 /// <param name="name"><c>dbfilename</c>.</param>
 /// <param name="suffix">What a new file's name has behind it until it is whole.</param>
 /// <param name="committed">What else belongs to taking its place; may throw what <see cref="Commit"/> throws.</param>
-public sealed class RdbFile(string directory, string name, string suffix, Action? committed = null)
+public sealed class RdbFile(IDisk disk, string directory, string name, string suffix, Action? committed = null)
 {
-    /// <summary>So much is written before the disk is made to take it, so that the last step is not one long one.</summary>
-    private const long ForceEvery = 32 * 1024 * 1024;
+    /// <summary>Syncing along the way keeps the last fsync short.</summary>
+    private const long SyncEveryBytes = 32 * 1024 * 1024;
 
-    private FileStream? _temporary;
-    private long _unforced;
+    private IDiskFile? _temporary;
+    private long _length;
+    private long _unsynced;
 
     /// <summary>Where the file is.</summary>
     public string FilePath { get; } = Path.Combine(Path.GetFullPath(directory), name);
@@ -26,21 +30,23 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
     public void Begin()
     {
-        DurableFiles.CreateDirectory(Path.GetDirectoryName(FilePath)!);
-        _temporary = new FileStream(TemporaryPath, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0);
-        _unforced = 0;
+        DurableFiles.CreateDirectory(disk, Path.GetDirectoryName(FilePath)!);
+        _temporary = disk.Open(TemporaryPath, FileMode.Create, FileAccess.Write);
+        _length = 0;
+        _unsynced = 0;
     }
 
     /// <summary>Writes to the new file.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     public void Write(ReadOnlySpan<byte> bytes)
     {
-        _temporary!.Write(bytes);
-        _unforced += bytes.Length;
-        if (_unforced < ForceEvery)
+        _temporary!.Write(bytes, _length);
+        _length += bytes.Length;
+        _unsynced += bytes.Length;
+        if (_unsynced < SyncEveryBytes)
             return;
-        DurableFiles.Force(_temporary.SafeFileHandle);
-        _unforced = 0;
+        _temporary.Sync();
+        _unsynced = 0;
     }
 
     /// <summary>The new file is whole: when this returns, it is the node's file, and survives a loss of power.</summary>
@@ -48,10 +54,10 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     /// <exception cref="UnauthorizedAccessException">The old file is still there.</exception>
     public void Commit()
     {
-        DurableFiles.Force(_temporary!.SafeFileHandle);
+        _temporary!.Sync();
         _temporary.Dispose();
         _temporary = null;
-        DurableFiles.Replace(TemporaryPath, FilePath);
+        DurableFiles.Replace(disk, TemporaryPath, FilePath);
         committed?.Invoke();
     }
 
@@ -79,6 +85,6 @@ public sealed class RdbFile(string directory, string name, string suffix, Action
     {
         _temporary?.Dispose();
         _temporary = null;
-        DurableFiles.TryDelete(TemporaryPath);
+        DurableFiles.TryDelete(disk, TemporaryPath);
     }
 }

@@ -1,30 +1,36 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
-/// Writes an RDB to its file on a thread of its own, from pieces that the keyspace makes. What waits is bounded: when the disk is slower than the
-/// keyspace, it is the keyspace that stops making pieces.
+/// Writes an RDB to its file on a worker, from pieces that the keyspace makes. The queue is bounded: when the disk is slower than the keyspace, the keyspace stops making pieces.
 /// </summary>
+/// <param name="workers">Starts the worker.</param>
 /// <param name="file">The file.</param>
-/// <param name="wantMore">Called on the writer's thread after <see cref="Add"/> has said that enough waits, when there is room again.</param>
-/// <param name="finished">Called on the writer's thread at the end, with what went wrong or null.</param>
-public sealed class RdbFileWriter(RdbFile file, Action wantMore, Action<string?> finished)
+/// <param name="wantMore">Called on the worker when the queue has room again, after <see cref="Add"/> has found it full.</param>
+/// <param name="finished">Called on the worker at the end, with what went wrong or null.</param>
+public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMore, Action<string?> finished)
 {
     private const long WaitingBytesMax = 16 * 1024 * 1024;
 
     private readonly Lock _gate = new();
     private readonly Queue<OutputBuffer> _pieces = [];
-    private readonly AutoResetEvent _arrived = new(initialState: false);
+    private IWorker? _worker;
     private long _waitingBytes;
+    private bool _hasBegun;
     private bool _isStalled;
     private bool _isLast;
     private bool _isCancelled;
 
     /// <summary>Starts writing.</summary>
-    public void Start() => DedicatedThread.Start("rdb-writer", Run);
+    public void Start()
+    {
+        _worker = workers.StartWorker("rdb-writer", Step);
+        _worker.Wake();
+    }
 
-    /// <summary>Takes the next piece over. False: enough waits, and the next one shall come when more is wanted.</summary>
+    /// <summary>Takes over the next piece. Returns false if the queue is full: the caller then waits until more is wanted.</summary>
     public bool Add(OutputBuffer piece, bool isLast)
     {
         lock (_gate)
@@ -33,27 +39,38 @@ public sealed class RdbFileWriter(RdbFile file, Action wantMore, Action<string?>
             _waitingBytes += piece.Length;
             _isLast = isLast;
             _isStalled = _waitingBytes >= WaitingBytesMax && !isLast;
-            _arrived.Set();
+            _worker?.Wake();
             return !_isStalled;
         }
     }
 
-    /// <summary>The file shall not be finished: nothing more comes.</summary>
+    /// <summary>Gives up the file. No more pieces come.</summary>
     public void Cancel()
     {
         lock (_gate)
             _isCancelled = true;
-        _arrived.Set();
+        _worker?.Wake();
     }
 
-    private void Run()
+    private NextStep Step()
     {
         string? error;
         try
         {
-            file.Begin();
-            while (Next() is { } piece)
+            if (!_hasBegun)
+            {
+                _hasBegun = true;
+                file.Begin();
+            }
+
+            if (TakePiece(out var isOver) is { } piece)
+            {
                 Write(piece);
+                return NextStep.Now;
+            }
+
+            if (!isOver)
+                return NextStep.WhenWoken;
             error = Finish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -69,22 +86,16 @@ public sealed class RdbFileWriter(RdbFile file, Action wantMore, Action<string?>
         }
 
         finished(error);
+        return NextStep.Never;
     }
 
-    private string? Finish()
+    private OutputBuffer? TakePiece(out bool isOver)
     {
-        // Who cancels must know that the file takes nobody's place any more.
         lock (_gate)
         {
-            if (!_isCancelled)
-            {
-                file.Commit();
-                return null;
-            }
+            isOver = _isCancelled || _isLast;
+            return !_isCancelled && _pieces.TryDequeue(out var piece) ? piece : null;
         }
-
-        file.Discard();
-        return "it was cancelled";
     }
 
     private void Write(OutputBuffer piece)
@@ -106,22 +117,19 @@ public sealed class RdbFileWriter(RdbFile file, Action wantMore, Action<string?>
             wantMore();
     }
 
-    /// <summary>The next piece; null after the last one, or when the file is cancelled.</summary>
-    private OutputBuffer? Next()
+    private string? Finish()
     {
-        while (true)
+        // Under the lock, so that the old file is never replaced after Cancel has returned.
+        lock (_gate)
         {
-            lock (_gate)
+            if (!_isCancelled)
             {
-                if (_isCancelled)
-                    return null;
-                if (_pieces.TryDequeue(out var piece))
-                    return piece;
-                if (_isLast)
-                    return null;
+                file.Commit();
+                return null;
             }
-
-            _arrived.WaitOne();
         }
+
+        file.Discard();
+        return "it was cancelled";
     }
 }

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
@@ -13,7 +13,9 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="snapshot">All keys, at one moment.</param>
 /// <param name="isWanted">Which of them.</param>
 /// <param name="nowMs">What had expired at that moment, Unix milliseconds, is left out.</param>
-public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs)
+/// <param name="clock">Limits the time of a piece.</param>
+/// <param name="workers">Frees the snapshot.</param>
+public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IWorkers workers)
 {
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
 
@@ -43,9 +45,9 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     public OutputBuffer WritePiece()
     {
         _commands ??= new KeyCommands(_output);
-        var start = Stopwatch.GetTimestamp();
+        var start = clock.Nanoseconds;
         var dump = this;
-        while (!IsComplete && _output.Length < PieceBytesMax && Stopwatch.GetElapsedTime(start) < SliceTime)
+        while (!IsComplete && _output.Length < PieceBytesMax && clock.Since(start) < SliceTime)
         {
             IsComplete = snapshot.Continue(
                 StepsBetweenLooks,
@@ -64,7 +66,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Goes on to the end of an abandoned or completed snapshot, for a short time; true when it is done and its memory is being freed.</summary>
-    public bool Clear() => SnapshotDump.Clear(snapshot);
+    public bool Clear() => SnapshotDump.Clear(snapshot, clock, workers);
 
     private void Write(int database, Entry entry)
     {

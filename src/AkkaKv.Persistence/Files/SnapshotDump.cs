@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
@@ -10,7 +10,7 @@ namespace AkkaKv.Persistence.Files;
 /// An RDB, written piece by piece from a snapshot of the keyspace: for a full resynchronisation or for a file. It is used on the keyspace's turn;
 /// requests that arrive meanwhile are executed between two pieces.
 /// </summary>
-public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format)
+public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IWorkers workers)
 {
     /// <summary>How long the keyspace may be held up at a time; one very long value may take longer.</summary>
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
@@ -38,8 +38,8 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
         _dump ??= new StoreDump(snapshot, _output, preamble, format);
-        var start = Stopwatch.GetTimestamp();
-        while (!_dump.Continue(BytesBetweenLooks) && _output.Length < PieceBytesMax && (isUrgent || Stopwatch.GetElapsedTime(start) < SliceTime))
+        var start = clock.Nanoseconds;
+        while (!_dump.Continue(BytesBetweenLooks) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {
             // The condition does the work.
         }
@@ -53,21 +53,21 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Goes on to the end of an abandoned or completed snapshot, for a short time; true when it is done and its memory is being freed.</summary>
-    public bool Clear() => Clear(snapshot);
+    public bool Clear() => Clear(snapshot, clock, workers);
 
     /// <inheritdoc cref="Clear()"/>
-    internal static bool Clear(StoreSnapshot snapshot)
+    internal static bool Clear(StoreSnapshot snapshot, IClock clock, IWorkers workers)
     {
-        var start = Stopwatch.GetTimestamp();
+        var start = clock.Nanoseconds;
         var nothing = 0;
         while (!snapshot.Continue(StepsBetweenLooks, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
         {
-            if (Stopwatch.GetElapsedTime(start) >= SliceTime)
+            if (clock.Since(start) >= SliceTime)
                 return false;
         }
 
         // Databases that were flushed meanwhile may be large.
-        ThreadPool.UnsafeQueueUserWorkItem(static finished => finished.Dispose(), snapshot, preferLocal: false);
+        workers.Run(snapshot.Dispose);
         return true;
     }
 }

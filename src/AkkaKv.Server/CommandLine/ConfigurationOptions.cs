@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Configuration;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Server.CommandLine;
 
@@ -29,6 +30,7 @@ internal sealed class ConfigurationOptions
 
     /// <summary>Loads what the command line names, with this process's environment.</summary>
     public LoadedConfiguration Load(ParseResult parsed) => ConfigurationLoader.Load(
+        SystemDisk.Instance,
         parsed.GetValue(_files) ?? [], parsed.GetValue(_sets) ?? [], Environment.GetEnvironmentVariables());
 
     /// <summary>Writes what is wrong, one line each, and says whether there was anything.</summary>

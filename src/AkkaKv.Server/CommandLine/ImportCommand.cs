@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Configuration;
+using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.Server.CommandLine;
@@ -33,7 +34,7 @@ internal static class ImportCommand
         TranslatedSettings translated = RedisConfTranslator.Translate(directives, Array.Exists(directives, directive => directive.Name == "sentinel"));
         SettingsLayer settings = translated.Defaults;
         settings.Lay(translated.Layer);
-        IReadOnlyList<string> problems = ConfigurationLoader.Check(settings);
+        IReadOnlyList<string> problems = ConfigurationLoader.Check(SystemDisk.Instance, settings);
         foreach (string line in translated.Notes.Concat(translated.Errors.Select(wrong => wrong.Message)).Concat(problems))
             error.WriteLine(line);
         EffectiveConfiguration.Write(settings, output, masksSecrets: false);

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Platform;
 using AkkaKv.Server.Http;
 using AkkaKv.Server.Local;
 using AkkaKv.Server.Logging;
@@ -66,7 +67,7 @@ internal static class NodeCommand
             StopWithInput(signals);
         try
         {
-            using StateDirectory? state = StateDirectory.Open(settings);
+            using StateDirectory? state = StateDirectory.Open(AkkaKv.Node.Machine.Real, settings);
             if (state is null)
                 return null;
             if (state.IsShared && settings.AwaitedCluster is null)
@@ -74,12 +75,12 @@ internal static class NodeCommand
             if (settings.Membership is { FirstPlace: { } place } member)
             {
                 // From here on the sentinels say where it belongs.
-                new PlaceFile(settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Persistence);
-                (member with { FirstPlace = null }).Write(member.Path);
+                new PlaceFile(SystemDisk.Instance, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Persistence);
+                (member with { FirstPlace = null }).Write(SystemDisk.Instance, member.Path);
                 return null;
             }
 
-            StrayData.Look(settings, log);
+            StrayData.Look(SystemDisk.Instance, settings, log);
             var host = new NodeHost(settings, loggers, loaded.Akka);
             await RunUntilStoppedAsync(host, settings, signals, log).ConfigureAwait(false);
             if (WriteNewPlace(host, settings) is { } taken && !signals.Token.IsCancellationRequested && !signals.Insisted.IsCancellationRequested)
@@ -110,13 +111,13 @@ internal static class NodeCommand
     {
         if (host.Membership is { } membership)
         {
-            membership.Write(settings.AwaitedCluster!.File);
+            membership.Write(SystemDisk.Instance, settings.AwaitedCluster!.File);
             return ($"{membership.Self}", membership.FirstPlace!.Name);
         }
 
         if (host.PlaceChange is not { } change)
             return null;
-        new PlaceFile(settings.StateDirectory).Change(change.Place, settings.Persistence);
+        new PlaceFile(SystemDisk.Instance, settings.StateDirectory).Change(change.Place, settings.Persistence);
 
         // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has taken out. The cluster cannot do without its sentinels.
         if (change is { Place: null, IsWanted: true } && settings.Membership is { IsVoter: false } left)

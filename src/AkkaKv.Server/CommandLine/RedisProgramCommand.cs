@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Configuration;
+using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
 using AkkaKv.Settings;
 
@@ -121,7 +122,7 @@ internal static class RedisProgramCommand
     /// <summary>The settings of the node; null if something is wrong with them, which is then said.</summary>
     private static LoadedConfiguration? Load(TranslatedSettings translated, string file)
     {
-        LoadedConfiguration loaded = ConfigurationLoader.Load(translated.Defaults, translated.Layer, Environment.GetEnvironmentVariables());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, translated.Defaults, translated.Layer, Environment.GetEnvironmentVariables());
         foreach (string problem in loaded.Problems)
         {
             if (translated.Find(problem) is { } directive)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Diagnostics;
 using AkkaKv.Configuration;
+using AkkaKv.Platform;
 using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Local;
@@ -104,7 +105,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
             string file = ConfigurationFile(process, directory);
             using (var writer = new StreamWriter(file, access))
                 writer.Write(process.Hocon);
-            if (ConfigurationOptions.Report(ConfigurationLoader.Load([file], options.Sets, new Hashtable()), Console.Error))
+            if (ConfigurationOptions.Report(ConfigurationLoader.Load(SystemDisk.Instance, [file], options.Sets, new Hashtable()), Console.Error))
                 return false;
         }
         return true;

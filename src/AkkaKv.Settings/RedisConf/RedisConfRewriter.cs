@@ -11,8 +11,8 @@ namespace AkkaKv.Settings.RedisConf;
 /// <para>It reads and writes no files. With the engine at hand:</para>
 /// <code>
 /// var present = RedisConfValues.Of(engine.Settings, engine.GetUserLines(), defaults);
-/// var text = RedisConfRewriter.Rewrite(File.ReadAllBytes(path), present);
-/// DurableFiles.Rewrite(path, text);
+/// var text = RedisConfRewriter.Rewrite(disk.ReadAllBytes(path), present);
+/// DurableFiles.Rewrite(disk, path, text);
 /// </code>
 /// <para>
 /// As in Redis, several empty lines become one, blanks around a line go, and a line that is no directive becomes a comment that begins with <c># ???</c>. Lines of <c>include</c>, <c>rename-command</c>,

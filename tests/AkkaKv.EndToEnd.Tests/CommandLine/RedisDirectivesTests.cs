@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
@@ -73,7 +74,7 @@ public sealed class RedisDirectivesTests : IDisposable
         if (settings.Errors.Count > 1)
             return reason;
         // Only the last line is refused: the settings must hold, too.
-        LoadedConfiguration loaded = ConfigurationLoader.Load(settings.Defaults, settings.Layer, new Dictionary<string, string>());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;
     }
 }

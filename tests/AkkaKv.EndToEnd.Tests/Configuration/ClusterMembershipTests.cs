@@ -1,6 +1,7 @@
 using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
@@ -45,7 +46,7 @@ public sealed class ClusterMembershipTests : IDisposable
         Assert.Equal(new FoundShards(2, TimeSpan.Zero), settings.FoundShards);
         Assert.Equal("shard1", settings.Membership!.FirstPlace!.Name);
 
-        (settings.Membership with { FirstPlace = null }).Write(file);
+        (settings.Membership with { FirstPlace = null }).Write(SystemDisk.Instance, file);
         Assert.Null(Load(out _)!.Membership!.FirstPlace);
         Assert.Equal("16383", Load(out _)!.Membership!.Cluster.Shards[2].Slots[1].ToString());
     }
@@ -70,7 +71,7 @@ public sealed class ClusterMembershipTests : IDisposable
               data-dir = "{{_directory.FullName}}", own-data-dir = on
             }
             """);
-        LoadedConfiguration loaded = ConfigurationLoader.Load([file], [], new Hashtable());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Hashtable());
         problems = string.Join('\n', loaded.Problems);
         return loaded.Settings;
     }

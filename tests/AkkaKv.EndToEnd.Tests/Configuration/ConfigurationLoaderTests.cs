@@ -1,6 +1,7 @@
 using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
@@ -60,7 +61,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         Assert.Equal(new FoundShards(3, TimeSpan.FromMinutes(5)), spare.FoundShards);
 
         Directory.CreateDirectory(spare.StateDirectory);
-        var place = new PlaceFile(spare.StateDirectory);
+        var place = new PlaceFile(SystemDisk.Instance, spare.StateDirectory);
         place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Persistence);
         NodeSettings placed = Valid(Load([file]));
         Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } }, Persistence.AppendOnly: true });
@@ -110,7 +111,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         string file = Write("node.conf", "akkakv.gateway.backlog = 11, akkakv.gateway.max-clients = 12");
         string[] sets = [$"akkakv.data-dir={_directory.FullName}"];
         string state = Valid(Load([file], sets: sets)).StateDirectory;
-        new RewrittenSettings(state).Write(
+        new RewrittenSettings(SystemDisk.Instance, state).Write(
         [
             new("akkakv.gateway.backlog", "111", RewrittenSettings.MarkOf("11")),
             new("akkakv.gateway.max-clients", "112", RewrittenSettings.MarkOf("12")),
@@ -395,7 +396,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     private string Write(string name, string text) => _directory.Write(name, text);
 
     private static LoadedConfiguration Load(string[]? files = null, Dictionary<string, string>? environment = null, string[]? sets = null) =>
-        ConfigurationLoader.Load(files ?? [], sets ?? [], (IDictionary)(environment ?? []));
+        ConfigurationLoader.Load(SystemDisk.Instance, files ?? [], sets ?? [], (IDictionary)(environment ?? []));
 
     private static NodeSettings Valid(LoadedConfiguration loaded)
     {

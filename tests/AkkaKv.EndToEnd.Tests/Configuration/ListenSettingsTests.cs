@@ -3,6 +3,7 @@ using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
@@ -52,7 +53,7 @@ public sealed class ListenSettingsTests : IDisposable
 
     private static string Shown(NodeSettings settings, string parameter) => ConfigTable.Find(parameter)!.Show(EngineConfiguration.Of(settings));
 
-    private LoadedConfiguration Load(string hocon) => ConfigurationLoader.Load([_directory.Write("node.conf", hocon)], [], new Hashtable());
+    private LoadedConfiguration Load(string hocon) => ConfigurationLoader.Load(SystemDisk.Instance, [_directory.Write("node.conf", hocon)], [], new Hashtable());
 
     private NodeSettings Valid(string hocon)
     {

@@ -3,6 +3,7 @@ using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
@@ -86,7 +87,7 @@ public sealed class ParameterRoundTripTests : IDisposable
 
     private NodeSettings Load(string[] sets)
     {
-        var loaded = ConfigurationLoader.Load([], [$"akkakv.data-dir={_directory.FullName}", .. sets], new Hashtable());
+        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [], [$"akkakv.data-dir={_directory.FullName}", .. sets], new Hashtable());
         Assert.Empty(loaded.Problems);
         return loaded.Settings!;
     }

@@ -1,6 +1,7 @@
 using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
@@ -11,7 +12,7 @@ public sealed class PlaceFileTests : IDisposable
     private static readonly DeclaredShard Shard = new("shard1", [new HostPort("127.0.0.1", 6379)]);
 
     private readonly TestDirectory _directory = new();
-    private readonly PersistenceSettings _persistence = ConfigurationLoader.Load([], [], new Hashtable()).Settings!.Persistence;
+    private readonly PersistenceSettings _persistence = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable()).Settings!.Persistence;
 
     public void Dispose() => _directory.Dispose();
 
@@ -46,7 +47,7 @@ public sealed class PlaceFileTests : IDisposable
 
     private void LosePlace(string content, params string[] files)
     {
-        var place = new PlaceFile(_directory.FullName);
+        var place = new PlaceFile(SystemDisk.Instance, _directory.FullName);
         place.Change(Shard, _persistence);
         foreach (string path in files.Select(PathOf))
         {

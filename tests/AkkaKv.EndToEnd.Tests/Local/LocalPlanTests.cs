@@ -1,6 +1,7 @@
 using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Server.Local;
 using AkkaKv.Settings;
 
@@ -88,7 +89,7 @@ public sealed class LocalPlanTests : IDisposable
 
     private NodeSettings Settings(PlannedProcess process)
     {
-        LoadedConfiguration loaded = ConfigurationLoader.Load([_directory.Write(process.Name + ".conf", process.Hocon)], [], new Hashtable());
+        LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, [_directory.Write(process.Name + ".conf", process.Hocon)], [], new Hashtable());
         Assert.Empty(loaded.Problems);
         return loaded.Settings!;
     }

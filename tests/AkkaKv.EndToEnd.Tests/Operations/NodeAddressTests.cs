@@ -2,6 +2,7 @@ using System.Collections;
 using System.Text.Json;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
+using AkkaKv.Platform;
 using AkkaKv.Server.Operations;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
@@ -20,7 +21,7 @@ public sealed class NodeAddressTests
     [Fact]
     public void The_page_has_addresses_of_IPv6_in_brackets_as_the_sentinels_say_them()
     {
-        var settings = ConfigurationLoader.Load([], ["akkakv.gateway.host=fd00::2"], new Hashtable()).Settings!;
+        var settings = ConfigurationLoader.Load(SystemDisk.Instance, [], ["akkakv.gateway.host=fd00::2"], new Hashtable()).Settings!;
         using JsonDocument page = JsonDocument.Parse(TopologyDocument.Write(settings, Replica, []));
         Assert.Equal(
             ["[fd00::1]:7001", "[fd00::2]:7002", "[fd00::3]:7003"],

@@ -2,6 +2,7 @@ using System.Collections;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
@@ -24,7 +25,7 @@ internal sealed class InProcessNode : IServer, IAsyncDisposable
     {
         var port = FreePorts.One();
         var directory = new TestDirectory();
-        var loaded = ConfigurationLoader.Load([], [$"akkakv.gateway.port={port}", $"akkakv.data-dir={directory.FullName}", .. sets], new Hashtable());
+        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [], [$"akkakv.gateway.port={port}", $"akkakv.data-dir={directory.FullName}", .. sets], new Hashtable());
         Assert.Empty(loaded.Problems);
         var host = new NodeHost(loaded.Settings!, NullLoggerFactory.Instance);
         await host.StartAsync();

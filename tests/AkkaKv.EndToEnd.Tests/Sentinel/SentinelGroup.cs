@@ -9,6 +9,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -195,7 +196,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
     private async Task CreateAsync(int index)
     {
         var file = Path.Combine(_directory.FullName, $"sentinel-{index}.conf");
-        var loaded = ConfigurationLoader.Load([file], [], new Dictionary<string, string>());
+        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
         _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}-{Guid.NewGuid():N}");

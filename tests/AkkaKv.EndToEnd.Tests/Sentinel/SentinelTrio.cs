@@ -8,6 +8,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -98,7 +99,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
               }
             }
             """);
-        var loaded = ConfigurationLoader.Load([file], [], new Dictionary<string, string>());
+        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
         _sentinels[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 using AkkaKv.Tests.Commands.Harness;
@@ -239,7 +240,7 @@ public sealed class RenamedCommandTests : IDisposable
 
     private static CommandTable Read(out IReadOnlyList<SettingsProblem> problems, params string[] items)
     {
-        var reader = new SettingsReader(new Dictionary<string, SettingEntry> { [Setting] = new(string.Join(',', items), items) });
+        var reader = new SettingsReader(new Dictionary<string, SettingEntry> { [Setting] = new(string.Join(',', items), items) }, SystemDisk.Instance);
         CommandTable commands = RenamedCommands.Read(reader, Setting);
         problems = reader.Problems;
         return commands;

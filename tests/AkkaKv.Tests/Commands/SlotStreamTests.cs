@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
@@ -198,7 +199,7 @@ public sealed class SlotStreamTests : IDisposable
         }
 
         SlotStream stream = Follow(new SlotRange(0, Everywhere));
-        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs);
+        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         for (int i = 0; i < 800; i++)
         {
             _source.Line(Command(random, keys));
@@ -260,7 +261,7 @@ public sealed class SlotStreamTests : IDisposable
 
     private void Copy(Func<ReadOnlySpan<byte>, bool> isWanted)
     {
-        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs);
+        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         while (!dump.IsComplete)
         {
             Send(dump.WritePiece());

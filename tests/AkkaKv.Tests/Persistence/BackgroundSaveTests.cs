@@ -3,6 +3,7 @@ using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Saving;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence;
 
@@ -41,8 +42,8 @@ public sealed class BackgroundSaveTests
                     return;
                 }
 
-                var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true));
-                var file = new RdbFile("/dev/null/nowhere", "dump.rdb", ".new");
+                var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true), SystemClock.Instance, SystemWorkers.Instance);
+                var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
                 new BackgroundSave(dump, file, Self, 0, (_, error) => Finished(error)).Start();
             }
 

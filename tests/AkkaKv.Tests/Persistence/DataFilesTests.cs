@@ -1,5 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence;
 
@@ -14,7 +15,7 @@ public sealed class DataFilesTests : IDisposable
     private readonly TestDirectory _directory = new();
     private readonly DataFiles _files;
 
-    public DataFilesTests() => _files = new DataFiles(_directory.FullName, Path.Combine(_directory.FullName, "dump.rdb"), "appendonlydir", "appendonly.aof");
+    public DataFilesTests() => _files = new DataFiles(SystemDisk.Instance, _directory.FullName, Path.Combine(_directory.FullName, "dump.rdb"), "appendonlydir", "appendonly.aof");
 
     public void Dispose() => _directory.Dispose();
 
@@ -23,7 +24,7 @@ public sealed class DataFilesTests : IDisposable
     {
         WriteFiles();
         var kept = _files.Keep("of a test", Now, keepsAppending: false)!;
-        DurableFiles.Write(Path.Combine(_directory.FullName, "dump.rdb"), "newer"u8);
+        DurableFiles.Write(SystemDisk.Instance, Path.Combine(_directory.FullName, "dump.rdb"), "newer"u8);
         _directory.Write("quorum.json", "newer");
         Directory.Delete(Path.Combine(_directory.FullName, "appendonlydir"), recursive: true);
 
@@ -37,7 +38,7 @@ public sealed class DataFilesTests : IDisposable
     {
         WriteFiles();
         var first = _files.Keep("of one thing", Now, keepsAppending: false)!;
-        DurableFiles.Write(Path.Combine(_directory.FullName, "dump.rdb"), "newer"u8);
+        DurableFiles.Write(SystemDisk.Instance, Path.Combine(_directory.FullName, "dump.rdb"), "newer"u8);
         var second = _files.Keep("of another", Now, keepsAppending: false)!;
         Assert.Equal(["snapshot"], Read(first, "dump.rdb"));
         Assert.Equal(["newer"], Read(second, "dump.rdb"));

@@ -16,7 +16,7 @@ public sealed class SentinelStateJournalTests : IDisposable
 
     public SentinelStateJournalTests()
     {
-        _file = new SentinelStateFile(_directory.FullName);
+        _file = new SentinelStateFile(SystemDisk.Instance, _directory.FullName);
         _journal = new SentinelStateJournal(_file, SentinelState.New(new string('a', 40)), SystemWorkers.Instance, NoLogger.Instance.AsLog());
     }
 

@@ -6,6 +6,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 using AkkaKv.Settings;
 
@@ -157,7 +158,7 @@ internal sealed class AofLoad(
             var file = directory.NextBase(RewriteKind.BaseOnly);
             try
             {
-                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use)), cancellation);
+                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use), AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers), cancellation);
             }
             catch
             {
@@ -172,10 +173,10 @@ internal sealed class AofLoad(
 
     private void LoadFile(AofReplay replay, string path, bool isLast, CancellationToken cancellation)
     {
-        using var handle = File.OpenHandle(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        var size = RandomAccess.GetLength(handle);
+        using var handle = AkkaKv.Node.Machine.Real.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var size = handle.Length;
         Span<byte> magic = stackalloc byte[8];
-        var isRdb = RdbReader.IsBegunBy(magic[..RandomAccess.Read(handle, magic, 0)]);
+        var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
 
         // Empty or zeroed, it would pass for a file without commands.
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
@@ -191,12 +192,12 @@ internal sealed class AofLoad(
         if (!settings.LoadTruncated)
             throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
         log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
-        RandomAccess.SetLength(handle, end);
-        DurableFiles.Force(handle);
+        handle.SetLength(end);
+        handle.Sync();
     }
 
     /// <summary>Loads the RDB at the beginning of a file; returns where it ends.</summary>
-    private long LoadRdb(AofReplay replay, Microsoft.Win32.SafeHandles.SafeFileHandle handle, CancellationToken cancellation)
+    private long LoadRdb(AofReplay replay, IDiskFile handle, CancellationToken cancellation)
     {
         // Expired keys stay: commands behind them count on it.
         var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Checksum });
@@ -204,7 +205,7 @@ internal sealed class AofLoad(
         for (long at = 0; ;)
         {
             cancellation.ThrowIfCancellationRequested();
-            var length = RandomAccess.Read(handle, chunk, at);
+            var length = handle.Read(chunk, at);
             if (length == 0)
                 break;
             var used = reader.Feed(chunk.AsSpan(0, length));

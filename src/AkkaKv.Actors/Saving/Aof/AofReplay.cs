@@ -6,8 +6,8 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Actors.Saving.Aof;
 
@@ -63,7 +63,7 @@ internal sealed class AofReplay : IDisposable
     /// <exception cref="AofFormatException">It is damaged; the message says where. What stands before that has been executed.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
-    public long Run(SafeFileHandle handle, long from, long size, CancellationToken cancellation = default)
+    public long Run(IDiskFile handle, long from, long size, CancellationToken cancellation = default)
     {
         _session = _engine.Connect(_host, "", "", NowMs);
         _session.Kind = SessionKind.Master;
@@ -75,7 +75,7 @@ internal sealed class AofReplay : IDisposable
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
-            var read = RandomAccess.Read(handle, _buffer.AsSpan(length, (int)Math.Min(_buffer.Length - length, size - bufferAt - length)), bufferAt + length);
+            var read = handle.Read(_buffer.AsSpan(length, (int)Math.Min(_buffer.Length - length, size - bufferAt - length)), bufferAt + length);
             length += read;
             var isEnd = read == 0 || bufferAt + length >= size;
             var done = Consume(_buffer.AsSpan(0, length), bufferAt, ref wholeUntil, out var needed, out var isTorn);
@@ -191,13 +191,13 @@ internal sealed class AofReplay : IDisposable
         _session.Output.Clear();
     }
 
-    private long EndAtIncomplete(SafeFileHandle handle, long at, long size, long wholeUntil)
+    private long EndAtIncomplete(IDiskFile handle, long at, long size, long wholeUntil)
     {
         if (at < size)
         {
             // The buffer begins with what is incomplete.
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
-            var length = RandomAccess.Read(handle, rest, at);
+            var length = handle.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))
                 throw At(at, "a length is damaged: other commands stand where its argument should be");
         }

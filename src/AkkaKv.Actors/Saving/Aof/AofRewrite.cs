@@ -74,7 +74,7 @@ internal sealed class AofRewrite(AofDirectory directory, RewriteSchedule schedul
             FunctionLibraries = _engine.GetFunctionLibraries(),
             IsAofBase = true,
         };
-        var dump = new SnapshotDump(snapshot, preamble, new RdbFormat(_settings.Compress, _settings.Checksum, _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000)));
+        var dump = new SnapshotDump(snapshot, preamble, new RdbFormat(_settings.Compress, _settings.Checksum, _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000)), AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers);
         var save = new BackgroundSave(dump, directory.NextBase(kind), _keyspace, _engine.Propagation.Changes, OnFinished);
         _running = save;
         _log.Info("Background append only file rewriting started");

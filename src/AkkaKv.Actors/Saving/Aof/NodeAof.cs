@@ -46,7 +46,7 @@ internal sealed class NodeAof
     public NodeAof(PersistenceSettings settings, string directory)
     {
         _settings = settings;
-        _directory = new AofDirectory(directory, settings.AppendDirectoryName, settings.AppendFileName);
+        _directory = new AofDirectory(AkkaKv.Node.Machine.Real.Disk, directory, settings.AppendDirectoryName, settings.AppendFileName);
         _schedule = new RewriteSchedule { Percentage = settings.RewritePercentage, MinSize = settings.RewriteMinSize };
         (_policy, _suspendsForcing, _hasTimestamps) = (settings.Fsync, settings.NoFsyncOnRewrite, settings.AofTimestamps);
         _rewrite = new AofRewrite(_directory, _schedule);

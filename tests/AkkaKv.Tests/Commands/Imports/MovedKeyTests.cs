@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
 using static AkkaKv.Tests.Commands.Imports.MovingSlot;
 
@@ -145,7 +146,7 @@ public sealed class MovedKeyTests : IDisposable
     {
         _target.NowMs = _source.NowMs - targetBehindMs;
         TestClient connection = _target.StartImport();
-        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs) { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
+        var dump = new SlotDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance) { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
         while (!dump.IsComplete)
         {
             _target.Send(connection, dump.WritePiece());

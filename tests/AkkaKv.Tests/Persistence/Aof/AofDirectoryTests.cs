@@ -100,7 +100,7 @@ public sealed class AofDirectoryTests : IDisposable
         Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.3.incr.aof"], Restarted().Loaded.Select(file => file.Name));
     }
 
-    private AofDirectory Open() => new(_folder.FullName, "appendonlydir", "appendonly.aof") { Replace = Replace };
+    private AofDirectory Open() => new(new FailingRenames(_faults), _folder.FullName, "appendonlydir", "appendonly.aof");
 
     private AofManifest Restarted()
     {
@@ -131,13 +131,19 @@ public sealed class AofDirectoryTests : IDisposable
         file.Commit();
     }
 
-    private void Replace(string temporary, string path)
+    private sealed class FailingRenames(Queue<Fault> faults) : ForwardingDisk
     {
-        _faults.TryDequeue(out var fault);
-        if (fault == Fault.BeforeRename)
-            throw new IOException("Input/output error");
-        File.Move(temporary, path, overwrite: true);
-        if (fault == Fault.AfterRename)
-            throw new IOException("Input/output error");
+        public override void Move(string source, string target, bool overwrite)
+        {
+            // Only the manifest and the increments are renamed by the directory itself.
+            var fault = Fault.None;
+            if (!target.EndsWith(".rdb", StringComparison.Ordinal))
+                faults.TryDequeue(out fault);
+            if (fault == Fault.BeforeRename)
+                throw new IOException("Input/output error");
+            base.Move(source, target, overwrite);
+            if (fault == Fault.AfterRename)
+                throw new IOException("Input/output error");
+        }
     }
 }

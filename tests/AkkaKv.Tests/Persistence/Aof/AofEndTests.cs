@@ -1,4 +1,5 @@
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
@@ -25,7 +26,7 @@ public sealed class AofEndTests : IDisposable
     private bool IsZeroed(byte[] content)
     {
         File.WriteAllBytes(_path, content);
-        using var file = File.OpenHandle(_path);
+        using var file = SystemDisk.Instance.OpenRead(_path);
         return AofEnd.IsZeroed(file, offset: 0);
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Event;
 using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
@@ -16,7 +17,7 @@ internal sealed class JournalledNode
     /// <summary>Starts the process; it has not loaded anything yet.</summary>
     public JournalledNode(string directory, string boot = Boot)
     {
-        var file = new QuorumFile(directory);
+        var file = new QuorumFile(SystemDisk.Instance, directory);
         Journal = new StandingJournal(Standing, History, file, boot, new StandingText("shard1", file.FilePath), _log);
         Journal.Begin();
     }

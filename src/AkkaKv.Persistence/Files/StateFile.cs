@@ -1,0 +1,44 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Persistence.Files;
+
+/// <summary>A small file in a process's directory that is always read and replaced as a whole.</summary>
+/// <remarks>A failure is an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.</remarks>
+/// <param name="disk">The disk.</param>
+/// <param name="directory">The directory. The first write creates it if it is missing.</param>
+/// <param name="name">The file's name.</param>
+public sealed class StateFile(IDisk disk, string directory, string name)
+{
+    /// <summary>Where the file is.</summary>
+    public string FilePath { get; } = Path.Combine(directory, name);
+
+    /// <summary>Whether the file exists.</summary>
+    public bool Exists => disk.FileExists(FilePath);
+
+    /// <summary>The content, or null if there is no file.</summary>
+    public byte[]? Read() => Exists ? disk.ReadAllBytes(FilePath) : null;
+
+    /// <summary>Replaces the content atomically. When this returns, the new content survives a loss of power.</summary>
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        DurableFiles.CreateDirectory(disk, directory);
+        DurableFiles.Write(disk, FilePath, bytes);
+    }
+
+    /// <summary>Replaces the content without waiting for the disk. After a loss of power the file may be old, new or damaged.</summary>
+    public void WriteWithoutSync(ReadOnlySpan<byte> bytes)
+    {
+        DurableFiles.CreateDirectory(disk, directory);
+        disk.WriteAllBytes(FilePath + ".new", bytes);
+        disk.Move(FilePath + ".new", FilePath, overwrite: true);
+    }
+
+    /// <summary>Deletes the file durably. This needs no free space.</summary>
+    public void Delete()
+    {
+        if (!disk.DirectoryExists(directory))
+            return;
+        disk.Delete(FilePath);
+        disk.SyncDirectory(directory);
+    }
+}
