@@ -14,7 +14,7 @@ internal sealed class WriteStreams(ReplicationController replication, NodeAof ao
     public long NowMs { get; set; }
 
     /// <summary>Slots that are moved to another shard, which gets what concerns them; null: none.</summary>
-    public SlotTransfer? Moving { get; set; }
+    public TransferAttempt? Moving { get; set; }
 
     /// <inheritdoc/>
     public bool IsTaken(bool isReplica) => aof.Stream is not null || Moving is not null || (!isReplica && replication.IsStreamKept);

@@ -1,6 +1,7 @@
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands;
+using AkkaKv.Commands.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
@@ -53,14 +54,17 @@ internal sealed class MoveHost
     /// <summary>Tells the sentinels what this master has to do.</summary>
     public required Action<ShardLoad> TellLoad { get; init; }
 
-    /// <summary>Called when a move is over.</summary>
-    public Action<SlotTransfer> Ended { get; set; } = _ => { };
+    /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
+    public ClusterState Cluster => Engine.Cluster!;
 
     /// <summary>Monotonic milliseconds.</summary>
     public long Now => Machine.Clock.MonotonicMs;
 
     /// <summary>The time, Unix milliseconds.</summary>
     public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
+
+    /// <summary>Holds back requests for the moving slots, or executes those that have waited.</summary>
+    public void HoldRequests(bool holds) => Engine.Slots.Hold(holds, NowMs);
 
     /// <summary>Does something on the keyspace's turn after so many milliseconds.</summary>
     public void Later(long afterMs, Action act)

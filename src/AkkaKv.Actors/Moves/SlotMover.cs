@@ -9,7 +9,6 @@ namespace AkkaKv.Actors.Moves;
 internal sealed class SlotMover
 {
     private const int ReportsKept = 50;
-    private const long AskEveryMs = 200;
     private const long TellLoadEveryMs = 2_000;
 
     private readonly MoveHost _host;
@@ -26,7 +25,6 @@ internal sealed class SlotMover
     {
         _host = host;
         _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
-        host.Ended = OnEnded;
     }
 
     /// <summary>The moves that were begun, the newest one first.</summary>
@@ -34,9 +32,9 @@ internal sealed class SlotMover
 
     private long Now => _host.Now;
 
-    private ClusterState Cluster => _host.Engine.Cluster!;
+    private ClusterState Cluster => _host.Cluster;
 
-    private SlotTransfer? Current => _transfers.Count > 0 && !_transfers[^1].IsOver ? _transfers[^1] : null;
+    private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
 
     /// <summary>The version of the slot map, while this is a master that serves and moves nothing.</summary>
     private long? VersionAtRest => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
@@ -153,9 +151,9 @@ internal sealed class SlotMover
 
     private void OnEnded(SlotTransfer transfer)
     {
-        if (transfer.HasFailed)
+        if (transfer.Outcome is MoveOutcome.Failed)
             _backOff.Failed(transfer.Move.To, Now);
-        else if (transfer.HasSucceeded)
+        else if (transfer.Outcome is MoveOutcome.Succeeded)
             _backOff.Succeeded(transfer.Move.To);
         _host.Later(0, BeginNext);
     }
@@ -168,15 +166,14 @@ internal sealed class SlotMover
         _waiting.RemoveAt(0);
         if (_transfers.Count == ReportsKept)
             _transfers.RemoveAt(0);
-        _transfers.Add(new SlotTransfer(_host, move));
-        _transfers[^1].Start();
+        _transfers.Add(new SlotTransfer(_host, move, OnEnded));
     }
 
     private void EndMovesLeftBehind()
     {
         if (!Cluster.HoldsAny || _host.Engine.Replication.IsReplica || _host.Engine.Replication.IsFenced || Cluster.View.Map is not { } map)
             return;
-        _askAt = Now + AskEveryMs;
+        _askAt = Now + SlotChangeRequests.RepeatAfterMs;
         if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
             _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
     }
