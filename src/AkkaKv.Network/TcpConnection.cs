@@ -135,6 +135,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
     protected void ContinueReceiving() => ReceiveLoop();
 
+    /// <summary>As <see cref="ContinueReceiving"/>, but on a worker: for a caller that holds a lock.</summary>
+    protected void ContinueReceivingLater() => _socket.Workers.Run(this);
+
     void IThreadPoolWorkItem.Execute() => ReceiveLoop();
 
     void ISocketIoOwner.OnReadable()
@@ -318,7 +321,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             if (_receivesInARow >= ReceivesBeforeYield)
             {
                 _receivesInARow = 0;
-                _socket.Workers.Run(this);
+                ContinueReceivingLater();
                 return;
             }
         }

@@ -24,7 +24,11 @@ public interface IProcess
 /// <param name="Executable">The executable's path; empty if it is unknown.</param>
 /// <param name="OperatingSystem">The system's name, release and architecture.</param>
 /// <param name="MachineMemoryBytes">The machine's physical memory.</param>
-public sealed record ProcessIdentity(int Id, string Executable, string OperatingSystem, long MachineMemoryBytes);
+public sealed record ProcessIdentity(int Id, string Executable, string OperatingSystem, long MachineMemoryBytes)
+{
+    /// <summary>The number of processors that the process may use.</summary>
+    public int Processors { get; init; } = 1;
+}
 
 /// <summary>What a process uses.</summary>
 /// <param name="ResidentBytes">Resident memory.</param>

@@ -20,7 +20,10 @@ public sealed partial class SystemProcess : IProcess
         Environment.ProcessId,
         Environment.ProcessPath ?? "",
         $"{RuntimeInformation.OSDescription} {RuntimeInformation.OSArchitecture}",
-        MachineMemory.TotalBytes);
+        MachineMemory.TotalBytes)
+    {
+        Processors = Environment.ProcessorCount,
+    };
 
     /// <inheritdoc/>
     public (long Count, TimeSpan Pauses) Collections => (GC.CollectionCount(0), GC.GetTotalPauseDuration());

@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 
@@ -15,50 +14,25 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
     /// <summary>Unsent bytes towards one side from which on nothing more is read from the other.</summary>
     private const long UnsentBytesMax = 1024 * 1024;
 
-    /// <summary>Clients of several routers meet at one master, so each router begins somewhere else. No number is beyond what JavaScript counts exactly.</summary>
-    private static long _lastId = RandomNumberGenerator.GetInt32(1 << 20, 1 << 30) * (1L << 20);
-
     private readonly Lock _gate = new();
     private readonly RouterSession _session;
-    private readonly TrafficCounters _traffic;
-    private readonly TlsContext? _upstreamTls;
+    private readonly RouterContext _context;
+    private readonly IClock _clock;
     private readonly UpstreamSeeker _seeker;
-    private readonly Action<IRoutedClient> _closed;
-    private readonly Action _needsTicks;
     private UpstreamConnection? _upstream;
     private bool _clientPaused;
     private bool _upstreamPaused;
 
     /// <summary>Takes over a client's socket.</summary>
-    /// <param name="socket">The accepted socket.</param>
-    /// <param name="upstreamTls">The certificates for the link to the master; null: without TLS.</param>
-    /// <param name="limits">Bounds on what is parked.</param>
-    /// <param name="traffic">Counts the bytes of both sides.</param>
-    /// <param name="master">Where the master is now; null while nobody knows.</param>
-    /// <param name="closed">Called once when the client is gone.</param>
-    /// <param name="needsTicks">Called, from any thread, when <see cref="Tick"/> has to be called from now on.</param>
-    public RouterClient(
-        ConnectedSocket socket,
-        TlsContext? upstreamTls,
-        RouterLimits limits,
-        TrafficCounters traffic,
-        Func<MasterAddress?> master,
-        Action<IRoutedClient> closed,
-        Action needsTicks)
-        : base(socket, traffic)
+    public RouterClient(ConnectedSocket socket, RouterContext context)
+        : base(socket, context.Traffic)
     {
-        _upstreamTls = upstreamTls;
-        _traffic = traffic;
-        _session = new RouterSession(this, limits, NewId());
-        _seeker = new UpstreamSeeker(master, address => _ = ConnectAsync(address));
-        _closed = closed;
-        _needsTicks = needsTicks;
+        (_context, _clock) = (context, context.Machine.Clock);
+        _session = new RouterSession(this, context.Limits, context.Ids.Next());
+        _seeker = new UpstreamSeeker(() => context.Masters.Master, address => context.Connect(address, this, OnConnectEnded));
     }
 
-    /// <summary>A number for a new client.</summary>
-    public static long NewId() => Interlocked.Increment(ref _lastId);
-
-    private static long Now => Environment.TickCount64;
+    private long Now => _clock.MonotonicMs;
 
     private bool IsWaiting => !IsClosed && (_session.IsWaiting || _seeker.IsWanted || _clientPaused);
 
@@ -117,7 +91,7 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
             _seeker.End();
             _upstream?.Close();
         }
-        _closed(this);
+        _context.Clients.Remove(this);
     }
 
     /// <inheritdoc/>
@@ -194,7 +168,7 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
     private void AskForTicks()
     {
         if (IsWaiting)
-            _needsTicks();
+            _context.Clients.Ticker.Request();
     }
 
     private void ResumeClient()
@@ -202,20 +176,11 @@ internal sealed class RouterClient : TcpConnection, IRoutedClient, IUpstreamOwne
         if (!_clientPaused || !_session.WantsInput || _upstream?.UnsentBytes > UnsentBytesMax)
             return;
         _clientPaused = false;
-        ThreadPool.UnsafeQueueUserWorkItem(static client => client.ContinueReceiving(), this, preferLocal: false);
+        ContinueReceivingLater();
     }
 
-    private async Task ConnectAsync(MasterAddress address)
+    private void OnConnectEnded(MasterAddress address, UpstreamConnection? connection)
     {
-        UpstreamConnection? connection = null;
-        try
-        {
-            connection = new UpstreamConnection(await Connector.ConnectAsync(address.Host, address.Port, _upstreamTls).ConfigureAwait(false), _traffic, this);
-        }
-        catch (Exception e) when (Connector.IsFailure(e))
-        {
-            // The router's next tick, or the announcement of another master, tries again.
-        }
         lock (_gate)
         {
             if (connection is null)

@@ -1,11 +1,10 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Io;
-using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Shards;
 using AkkaKv.Routing.Sharing;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Router;
 
@@ -20,13 +19,10 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
 
     private readonly Lock _gate = new();
     private readonly ShardedSession _session;
-    private readonly TrafficCounters _traffic;
-    private readonly TlsContext? _upstreamTls;
-    private readonly Func<ClusterView> _view;
-    private readonly Action<IRoutedClient> _closed;
-    private readonly Action _needsTicks;
-    private readonly SharedConnections? _shared;
-    private readonly long _id = RouterClient.NewId();
+    private readonly RouterContext _context;
+    private readonly IClock _clock;
+    private readonly SharedConnections _shared;
+    private readonly long _id;
     private readonly List<ShardUpstream?> _upstreams = [];
     private readonly OutputBuffer _output = new();
     private readonly Action _flush;
@@ -34,24 +30,16 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
     private bool _isClientPaused;
 
     /// <summary>Takes over a client's socket.</summary>
-    /// <param name="socket">The accepted socket.</param>
-    /// <param name="upstreamTls">The certificates for the links to the masters; null: without TLS.</param>
-    /// <param name="limits">Bounds on what is parked.</param>
-    /// <param name="traffic">Counts the bytes of all sides.</param>
-    /// <param name="view">What is known of the shards.</param>
-    /// <param name="closed">Called once when the client is gone.</param>
-    /// <param name="shared">The connections that clients share; null: none do.</param>
-    /// <param name="needsTicks">Called, from any thread, when <see cref="Tick"/> has to be called from now on.</param>
-    public ShardedClient(
-        ConnectedSocket socket, TlsContext? upstreamTls, RouterLimits limits, TrafficCounters traffic, Func<ClusterView> view, Action<IRoutedClient> closed, SharedConnections? shared, Action needsTicks)
-        : base(socket, traffic)
+    public ShardedClient(ConnectedSocket socket, RouterContext context, SharedConnections shared)
+        : base(socket, context.Traffic)
     {
-        (_upstreamTls, _traffic, _view, _closed, _shared, _needsTicks) = (upstreamTls, traffic, view, closed, shared, needsTicks);
+        (_context, _clock, _shared, _id) = (context, context.Machine.Clock, shared, context.Ids.Next());
         _flush = Flush;
-        _session = new ShardedSession(this, new CommandPlaces(), limits, () => view() is { IsComplete: true } known ? known.Map : null, _id);
+        var masters = context.Masters;
+        _session = new ShardedSession(this, new CommandPlaces(), context.Limits, () => masters.Shards is { IsComplete: true } known ? known.Map : null, _id);
     }
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _clock.MonotonicMs;
 
     private bool IsWaiting => !IsClosed && (_session.IsWaiting || _isClientPaused || _upstreams.Exists(upstream => upstream is { Seeker.IsWanted: true }));
 
@@ -75,7 +63,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
     {
         lock (_gate)
         {
-            if (_view().Map?.IndexOf(masterName) is { } shard && shard >= 0 && shard < _upstreams.Count)
+            if (_context.Masters.Shards.Map?.IndexOf(masterName) is { } shard && shard >= 0 && shard < _upstreams.Count)
                 _session.MasterLeaves(shard, Now);
             AskForTicks();
         }
@@ -126,7 +114,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
                 upstream?.End();
         }
 
-        _closed(this);
+        _context.Clients.Remove(this);
     }
 
     /// <inheritdoc/>
@@ -173,7 +161,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
 
     void IShardEffects.DisconnectUpstream(int shard) => UpstreamOf(shard).Connection?.Close();
 
-    bool IShardEffects.TryShare(int shard, SharedIdentity identity) => _shared is not null && UpstreamOf(shard).TryShare(_shared, identity, _id);
+    bool IShardEffects.TryShare(int shard, SharedIdentity identity) => UpstreamOf(shard).TryShare(_shared, identity, _id);
 
     void IShardEffects.SendShared(int shard, OutputBuffer bytes, int requests) => UpstreamOf(shard).SendShared(bytes, requests);
 
@@ -203,7 +191,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
     private void AskForTicks()
     {
         if (IsWaiting)
-            _needsTicks();
+            _context.Clients.Ticker.Request();
     }
 
     private void ResumeClient()
@@ -211,7 +199,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
         if (!_isClientPaused || !MayRead)
             return;
         _isClientPaused = false;
-        ThreadPool.UnsafeQueueUserWorkItem(static client => client.ContinueReceiving(), this, preferLocal: false);
+        ContinueReceivingLater();
     }
 
     /// <summary>The client's connection to the master of one shard, and its place at one that it shares.</summary>
@@ -225,7 +213,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
         public ShardUpstream(ShardedClient client, int shard)
         {
             (_client, _shard) = (client, shard);
-            Seeker = new UpstreamSeeker(FindMaster, address => _ = ConnectAsync(address));
+            Seeker = new UpstreamSeeker(FindMaster, address => client._context.Connect(address, this, OnConnectEnded));
         }
 
         public UpstreamSeeker Seeker { get; }
@@ -270,9 +258,9 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             {
                 if (place != _place)
                     return;
-                var mayWait = _client._session.SharedInput(_shard, bytes, Now);
+                var mayWait = _client._session.SharedInput(_shard, bytes, _client.Now);
                 if (_client.IsBehind)
-                    _client._session.StopSharing(_shard, Now);
+                    _client._session.StopSharing(_shard, _client.Now);
                 else if (!mayWait)
                     return;
                 _client.AskForTicks();
@@ -284,7 +272,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             lock (_client._gate)
             {
                 if (place == _place)
-                    _client._session.HeldUp(_shard, Now);
+                    _client._session.HeldUp(_shard, _client.Now);
             }
         }
 
@@ -294,7 +282,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             {
                 if (place != _place)
                     return;
-                _client._session.SharedLost(_shard, Now);
+                _client._session.SharedLost(_shard, _client.Now);
                 _client.AskForTicks();
             }
         }
@@ -305,7 +293,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             {
                 if (connection != Connection)
                     return false;
-                connection.Take(_client._session.UpstreamInput(_shard, connection.Unread, Now));
+                connection.Take(_client._session.UpstreamInput(_shard, connection.Unread, _client.Now));
                 IsPaused = _client.IsBehind;
                 _client.AskForTicks();
                 return !IsPaused;
@@ -334,22 +322,12 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
         }
 
         private MasterAddress? FindMaster() =>
-            _client._view() is { Map: { } map } view && _shard < map.Shards.Count && view.Find(map.Shards[_shard]) is { } shard
+            _client._context.Masters.Shards is { Map: { } map } view && _shard < map.Shards.Count && view.Find(map.Shards[_shard]) is { } shard
                 ? new MasterAddress(shard.Master.Host, shard.Master.Port, shard.Epoch)
                 : null;
 
-        private async Task ConnectAsync(MasterAddress address)
+        private void OnConnectEnded(MasterAddress address, UpstreamConnection? connection)
         {
-            UpstreamConnection? connection = null;
-            try
-            {
-                connection = new UpstreamConnection(await Connector.ConnectAsync(address.Host, address.Port, _client._upstreamTls).ConfigureAwait(false), _client._traffic, this);
-            }
-            catch (Exception e) when (Connector.IsFailure(e))
-            {
-                // The router's next tick, or news of another master, tries again.
-            }
-
             lock (_client._gate)
             {
                 if (connection is null)

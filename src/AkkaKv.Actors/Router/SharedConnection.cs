@@ -1,5 +1,6 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Io;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Sharing;
@@ -27,24 +28,27 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
     private readonly OutputBuffer _output = new();
     private readonly OutputBuffer _leaving = new();
     private readonly Action _flush;
-    private readonly Action _needsTicks;
+    private readonly IClock _clock;
+    private readonly IWorkers _workers;
+    private readonly Ticker _ticker;
     private List<(SharedPlace Place, int Count)> _sent = [];
     private List<(SharedPlace Place, int Count)> _taken = [];
     private int _introductionsLeft;
-    private long _usedAt = Now;
+    private long _usedAt;
     private bool _flushesLater;
     private bool _isRetired;
     private volatile bool _isAccepted;
     private volatile bool _isLate;
 
     /// <summary>Takes over a connection to a master, and introduces itself by a number, as every client does, and as those who will share it.</summary>
-    public SharedConnection(ConnectedSocket connected, TrafficCounters traffic, long id, SharedIdentity identity, Action needsTicks)
-        : base(connected, traffic)
+    public SharedConnection(ConnectedSocket connected, RouterContext context, SharedIdentity identity, Ticker ticker)
+        : base(connected, context.Traffic)
     {
         _flush = Flush;
-        _needsTicks = needsTicks;
+        (_clock, _workers, _ticker) = (context.Machine.Clock, context.Machine.Workers, ticker);
+        _usedAt = Now;
         var introduction = new OutputBuffer();
-        RequestWriter.Write(introduction, "CLIENT", "ROUTED", id.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        RequestWriter.Write(introduction, "CLIENT", "ROUTED", context.Ids.Next().ToString(System.Globalization.CultureInfo.InvariantCulture));
         identity.WriteTo(introduction);
         _introductionsLeft = 1 + identity.Count;
         Send(new SharedPlace(this), introduction, _introductionsLeft);
@@ -53,7 +57,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
     /// <summary>The master does not take somebody new of that identity. Those whom it has taken before go on alone.</summary>
     public bool IsRefused { get; private set; }
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _clock.MonotonicMs;
 
     /// <summary>A place for a client; null when there is none.</summary>
     public SharedPlace? TryJoin(ISharedUser user)
@@ -84,7 +88,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
         if (isRetired)
             Close();
         else
-            _needsTicks();
+            _ticker.Request();
     }
 
     /// <summary>The master is another one: nobody joins any more, and who is last closes it.</summary>
@@ -180,7 +184,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => ThreadPool.UnsafeQueueUserWorkItem(static connection => connection.TellLost(), this, preferLocal: false);
+    protected override void OnClosed() => _workers.Run(TellLost);
 
     /// <summary>Whether nobody is here who uses it. If that has lasted for long, it ends.</summary>
     private bool WaitsForClients()
@@ -224,7 +228,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
             Send(_leaving);
         }
 
-        _needsTicks();
+        _ticker.Request();
     }
 
     private void TakeSent()

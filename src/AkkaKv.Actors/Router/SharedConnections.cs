@@ -1,17 +1,13 @@
 using System.Net;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Sharing;
 
 namespace AkkaKv.Actors.Router;
 
 /// <summary>The connections that clients of a router share: some to each master that they have talked to, for each <see cref="SharedIdentity"/> that they have there. Called from any thread.</summary>
-/// <param name="network">Connects to the masters.</param>
-/// <param name="tls">The certificates for links to the masters; null: without TLS.</param>
-/// <param name="traffic">Counts the bytes.</param>
-/// <param name="needsTicks">Called when <see cref="Tick"/> has to be called from now on.</param>
-internal sealed class SharedConnections(INetwork network, TlsContext? tls, TrafficCounters traffic, Action needsTicks)
+internal sealed class SharedConnections
 {
     /// <summary>How long a master that did not take one is not asked again, milliseconds.</summary>
     private const long PauseMs = 1_000;
@@ -25,10 +21,23 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
     /// <summary>One for each thread that serves sockets, and no more than this.</summary>
     private const int PerMasterMax = 8;
 
-    private static readonly int PerMaster = Math.Clamp(Environment.ProcessorCount / 2, 1, PerMasterMax);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(MasterAddress Master, SharedIdentity Identity, int Number), Entry> _entries = [];
+    private readonly RouterContext _context;
+    private readonly Ticker _ticker;
+    private readonly int _perMaster;
+
+    /// <summary>Creates an empty set, whose ticks this router runs.</summary>
+    public SharedConnections(RouterContext context, IMailbox router)
+    {
+        _context = context;
+        _ticker = new Ticker(router, TickInterval, Tick);
+        _perMaster = Math.Clamp(context.Machine.Process.Identity.Processors / 2, 1, PerMasterMax);
+    }
+
+    private long Now => _context.Machine.Clock.MonotonicMs;
 
     /// <summary>A place for a client at one of those to this master. If there is none yet, one is made, and the client may ask again.</summary>
     /// <param name="master">The master.</param>
@@ -42,7 +51,7 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
         connection = null;
         lock (_gate)
         {
-            var key = (master, identity, (int)(clientId % PerMaster));
+            var key = (master, identity, (int)(clientId % _perMaster));
             if (!_entries.TryGetValue(key, out var entry))
             {
                 if (_entries.Count >= EntriesMax && !RemoveUnused())
@@ -52,20 +61,11 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
 
             if (entry.Connection is { IsClosed: false })
                 connection = entry.Connection;
-            else if (entry.MayConnect)
+            else if (entry.MayConnect(Now))
                 Connect(entry, master, identity, endPoint);
         }
 
         return connection?.TryJoin(user);
-    }
-
-    /// <summary>Time passes. Returns whether it has to be called again.</summary>
-    public bool Tick()
-    {
-        var isNeeded = false;
-        foreach (var connection in All())
-            isNeeded |= connection.Tick();
-        return isNeeded;
     }
 
     /// <summary>These are the masters now. Connections to others end when their clients have left.</summary>
@@ -88,6 +88,14 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
     /// <summary>Closes all.</summary>
     public void Close() => All().ForEach(connection => connection.Close());
 
+    private bool Tick()
+    {
+        var isNeeded = false;
+        foreach (var connection in All())
+            isNeeded |= connection.Tick();
+        return isNeeded;
+    }
+
     private List<SharedConnection> All()
     {
         lock (_gate)
@@ -96,19 +104,21 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
 
     private bool RemoveUnused()
     {
-        foreach (var (key, _) in _entries.Where(entry => entry.Value.MayConnect && entry.Value.Connection is not { IsClosed: false }).ToArray())
+        foreach (var (key, _) in _entries.Where(entry => entry.Value.MayConnect(Now) && entry.Value.Connection is not { IsClosed: false }).ToArray())
             _entries.Remove(key);
         return _entries.Count < EntriesMax;
     }
 
     private void Connect(Entry entry, MasterAddress master, SharedIdentity identity, IPEndPoint endPoint)
     {
-        (entry.IsConnecting, entry.BegunAt) = (true, Environment.TickCount64);
+        (entry.IsConnecting, entry.BegunAt) = (true, Now);
         // The client's own connection was answered at this address, so this one is too, unless the host is gone. TLS needs the name, to check the certificate.
-        var request = tls is null ? new ConnectRequest(endPoint.Address.ToString(), endPoint.Port) { SharesAcceptedThreads = true } : new ConnectRequest(master.Host, master.Port, tls);
-        network.Connect(request, result =>
+        var request = _context.UpstreamTls is { } tls
+            ? new ConnectRequest(master.Host, master.Port, tls)
+            : new ConnectRequest(endPoint.Address.ToString(), endPoint.Port) { SharesAcceptedThreads = true };
+        _context.Machine.Network.Connect(request, result =>
         {
-            var connection = result.IsConnected ? new SharedConnection(result.Socket, traffic, RouterClient.NewId(), identity, needsTicks) : null;
+            var connection = result.IsConnected ? new SharedConnection(result.Socket, _context, identity, _ticker) : null;
             lock (_gate)
                 (entry.IsConnecting, entry.Connection) = (false, connection);
             connection?.StartReceiving();
@@ -124,6 +134,6 @@ internal sealed class SharedConnections(INetwork network, TlsContext? tls, Traff
         public long? BegunAt { get; set; }
 
         /// <summary>Whether the master may be asked for a connection, if there is none.</summary>
-        public bool MayConnect => !IsConnecting && !(Environment.TickCount64 - BegunAt < (Connection is { IsRefused: true } ? RefusedPauseMs : PauseMs));
+        public bool MayConnect(long now) => !IsConnecting && !(now - BegunAt < (Connection is { IsRefused: true } ? RefusedPauseMs : PauseMs));
     }
 }
