@@ -280,7 +280,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
     private async Task StartDataNode(ActorSystem system, TlsContext tls, Fence? fence)
     {
         var traffic = new TrafficCounters();
-        var desk = new BusyDesk();
+        var desk = new BusyDesk(system.GetMachine().Clock);
         var inForce = EngineConfiguration.Of(settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(system.GetMachine().Process, inForce.MaxClients, LogOf(system).AsLog());
         _keyspace = system.ActorOf(

@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network.Io;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Gateway;
 
@@ -9,29 +9,41 @@ namespace AkkaKv.Actors.Gateway;
 /// Serves clients while a script runs for long. The keyspace's thread is inside the script: from there this desk takes the batches that were told to the keyspace and has
 /// them answered. The messages that told of them find them done when the script has ended.
 /// </summary>
-public sealed class BusyDesk
+public sealed class BusyDesk(IClock clock)
 {
     /// <summary>Looking at all connections is done this seldom.</summary>
     private const long IntervalMs = 10;
 
-    private readonly ConcurrentDictionary<ClientConnection, byte> _opening = [];
+    private readonly Lock _gate = new();
+    private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
     /// <summary>A connection will begin with the keyspace's next turn, or here.</summary>
-    internal void Announce(ClientConnection connection) => _opening.TryAdd(connection, 0);
+    internal void Announce(ClientConnection connection)
+    {
+        lock (_gate)
+            _opening.Add(connection);
+    }
 
     /// <summary>The connection begins; false if it has done so already.</summary>
-    internal bool TakeAnnounced(ClientConnection connection) => _opening.TryRemove(connection, out _);
+    internal bool TakeAnnounced(ClientConnection connection)
+    {
+        lock (_gate)
+            return _opening.Remove(connection);
+    }
 
     /// <summary>On the keyspace's turn, inside a script that has run for long: answers what has arrived.</summary>
     internal void Serve(KeyspaceTurn turn)
     {
-        var now = Environment.TickCount64;
+        var now = clock.MonotonicMs;
         if (now - _servedAt < IntervalMs)
             return;
         _servedAt = now;
         EpollLoop.RelieveThisThread();
-        foreach (var (connection, _) in _opening)
+        ClientConnection[] opening;
+        lock (_gate)
+            opening = [.. _opening];
+        foreach (var connection in opening)
             connection.BeginIfAnnounced(turn);
         foreach (var session in turn.Engine.Sessions.All)
         {

@@ -1,80 +1,38 @@
-using System.Diagnostics;
 using System.Text;
-using Akka.Actor;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Actors.Saving.Aof;
-using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
-using AkkaKv.Keyspace;
 using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Gateway;
 
-/// <summary>
-/// A client of a data node. What it sends is parsed on the socket's thread and told to the keyspace actor as one batch; the
-/// connection is that message itself. The next bytes are read when the batch is done.
-/// </summary>
-/// <remarks>
-/// The batch passes from thread to thread by <see cref="_baton"/>: the socket's thread puts it down and tells the actor. If the actor ran
-/// inline, the batch is done when Tell returns and the socket's thread goes on reading; else the thread that finishes it does.
-/// </remarks>
-internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionHost, IReplicaConnection
+/// <summary>A client of a data node: executes its batches on the keyspace's turn, and sends the replies or holds them until they are safe.</summary>
+internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection
 {
-    private const int Told = 0;
-    private const int DoneDuringTell = 1;
-    private const int LeftToActor = 2;
-
-    /// <summary>So many bytes of a request have arrived before one of its arguments is received elsewhere.</summary>
-    private const int SentBeforeLarge = 16 * 1024;
-
     /// <summary>A client that sends thousands of requests at once lets others in after so long.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Requests between two looks at the clock.</summary>
     private const int RequestsBetweenLooks = 64;
 
-    private readonly RequestParser _parser = new();
-    private readonly RequestBatch _batch = new();
-    private readonly IActorRef _keyspace;
-    private readonly BusyDesk _desk;
-    private readonly Action<ClientConnection> _closed;
+    private readonly ClientContext _context;
     private KeyspaceTurn? _turn;
     private ClientSession? _session;
-    private string? _protocolError;
     private OutputGuard _output;
     private bool _sendsAtEnd;
     private HeldReplies? _held;
 
-    /// <summary>Where an argument of the next batch is received, or of the one that is executed: it may become the value.</summary>
-    private LargeValue? _large;
-    private int _next;
-    private int _baton;
-
     /// <summary>Where the requests of the batch begin that is being executed; -1: none is.</summary>
     private int _executedFrom = -1;
-    private int _batchStart;
-
-    /// <summary>1 while a batch waits to be executed: whoever sets it to 0 executes it.</summary>
-    private int _hasBatch;
 
     /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
-    public ClientConnection(
-        ConnectedSocket socket,
-        IActorRef keyspace,
-        TrafficCounters traffic,
-        BusyDesk desk,
-        Action<ClientConnection> closed)
-        : base(socket, traffic)
-    {
-        _desk = desk;
-        _keyspace = keyspace;
-        _closed = closed;
-    }
+    public ClientConnection(ConnectedSocket socket, ClientContext context)
+        : base(socket, context.Traffic, context.Keyspace) => _context = context;
 
     /// <summary>The session of this connection. Only there once the keyspace has taken note of the connection.</summary>
     public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
@@ -103,17 +61,16 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
     /// <summary>Announces the connection to the keyspace, which begins to receive.</summary>
     public void Open()
     {
-        _desk.Announce(this);
+        _context.Desk.Announce(this);
 
         // Not on the gateway's thread: it would run the keyspace, with everything that is told to it meanwhile, and a long script would keep the gateway from opening others.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static connection => connection._keyspace.Tell(new ConnectionOpened(connection), ActorRefs.NoSender), this, preferLocal: false);
+        _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
     /// <summary>On the keyspace's turn: the session begins, unless it has already.</summary>
     public void BeginIfAnnounced(KeyspaceTurn turn)
     {
-        if (_desk.TakeAnnounced(this))
+        if (_context.Desk.TakeAnnounced(this))
             Begin(turn);
     }
 
@@ -123,7 +80,7 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         _turn = turn;
         _session = turn.Engine.Connect(this, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString(), turn.NowMs);
         _session.IsUnix = UnixAddress is not null;
-        _session.Unblocked += _ => TellBatch();
+        _session.Unblocked += _ => PostBatch();
         StartReceiving();
     }
 
@@ -131,12 +88,12 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
     public void AnswerWhileBusy(KeyspaceTurn turn)
     {
         // Behind replies that wait for the disk nothing may be sent.
-        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || Interlocked.Exchange(ref _hasBatch, 0) == 0)
+        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || !TryTakeBatch())
             return;
-        while (_next < _batch.Count)
+        while (NextRequest < Batch.Count)
         {
-            var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-            if (turn.Engine.ExecuteWhileBusy(session, _batch[_next++], now) == ExecutionResult.Close)
+            var now = _context.Clock.UnixMs();
+            if (turn.Engine.ExecuteWhileBusy(session, Batch[NextRequest++], now) == ExecutionResult.Close)
             {
                 SendNow();
                 CloseWhenSent();
@@ -149,19 +106,13 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    private void TellBatch()
-    {
-        Volatile.Write(ref _hasBatch, 1);
-        _keyspace.Tell(this, ActorRefs.NoSender);
-    }
-
     /// <summary>Sends what the batch was answered, and receives on if that is left to this thread; both when the disk has it, if the answers must wait for that.</summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
-        if (_protocolError is not null)
+        if (ProtocolError is not null)
         {
-            Session.Reply.Error(Encoding.UTF8.GetBytes(_protocolError));
+            Session.Reply.Error(Encoding.UTF8.GetBytes(ProtocolError));
             SendAndClose(isAfterWrite, isAboutData);
             return;
         }
@@ -169,13 +120,7 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         if (_held is { IsWaiting: true } held)
             held.Then = HeldReplies.Next.Receive;
         else
-            EndTurnOfBatch();
-    }
-
-    private void EndTurnOfBatch()
-    {
-        if (Interlocked.CompareExchange(ref _baton, DoneDuringTell, Told) != Told)
-            ContinueReceiving();
+            FinishBatch();
     }
 
     private void SendAndClose(bool isAfterWrite, bool isAboutData)
@@ -196,15 +141,11 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
             held.Drop();
     }
 
-    /// <summary>
-    /// On the keyspace's turn: nobody knows whether a majority has what the waiting replies are about. Libraries send their requests again after a disconnect, so the client is told, unless all of them may be
-    /// repeated. Then it is disconnected behind EXEC and where it waits for work (BLPOP), because workers end at such an error; and also when the connection ends anyway.
-    /// </summary>
+    /// <summary>On the keyspace's turn: it is unknown whether a majority has the writes that the held replies confirm.</summary>
     /// <param name="endsAnyway">Whether the connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
-        if (Session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
-            && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !Session.IsRouted && _batch.Count == 1 && last.IsAboutData)))
+        if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
             _held?.Drop();
         else
             FailHeld(CommitGate.UnknownOutcome);
@@ -239,7 +180,7 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         if (held.IsWaiting)
             held.Then = then;
         else
-            EndTurnOfBatch();
+            FinishBatch();
     }
 
     /// <summary>On the keyspace's turn: the session ends.</summary>
@@ -312,7 +253,7 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         if (IsClosed || Session.Kind != SessionKind.Normal)
             return false;
         var (limit, unsent) = (turn.Limits.Of(Session), UnsentBytes);
-        if (_output.IsTooMuch(limit, unsent, Environment.TickCount64))
+        if (_output.IsTooMuch(limit, unsent, _context.Clock.MonotonicMs))
             CloseForOutput(turn);
         return !IsClosed && OutputGuard.IsBeyondSoftLimit(limit, unsent);
     }
@@ -323,7 +264,7 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
         Close();
     }
 
-    bool ISessionHost.HasMoreInput => _next < _batch.Count || HasUnreadInput;
+    bool ISessionHost.HasMoreInput => NextRequest < Batch.Count || HasUnreadInput;
 
     void ISessionHost.OutputReady()
     {
@@ -355,52 +296,43 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
 
     void IKeyspaceWork.Execute(KeyspaceTurn turn)
     {
-        if (IsClosed || Interlocked.Exchange(ref _hasBatch, 0) == 0)
+        if (IsClosed || !TryTakeBatch())
             return;
-        _executedFrom = _next == 0 ? _batchStart : -1;
-        turn.Engine.Store.Offered = _large;
+        _executedFrom = NextRequest == 0 ? BatchStart : -1;
+        turn.Engine.Store.Offered = Large;
         ExecuteBatch(turn);
         turn.Engine.Store.Offered = null;
         _executedFrom = -1;
     }
 
-    /// <summary>The argument that was received elsewhere is needed no longer, or is the store's: no memory is counted twice.</summary>
-    private void DropLarge()
-    {
-        if (_large is null)
-            return;
-        ForgetElsewhere();
-        Interlocked.Exchange(ref _large, null)?.Release();
-    }
-
     private void ExecuteBatch(KeyspaceTurn turn)
     {
         var session = Session;
-        var (first, lookAheadAt) = (_next, _next);
+        var (first, lookAheadAt) = (NextRequest, NextRequest);
         var before = turn.Commits.Place;
-        var since = _batch.Count - first > RequestsBetweenLooks ? Stopwatch.GetTimestamp() : 0;
+        var since = Batch.Count - first > RequestsBetweenLooks ? _context.Clock.Nanoseconds : 0;
         session.HasTouchedData = false;
         if (first == 0)
             session.Effects = RequestEffects.None;
-        while (_next < _batch.Count)
+        while (NextRequest < Batch.Count)
         {
-            if (_next - first >= RequestsBetweenLooks && (_next - first) % RequestsBetweenLooks == 0 && Stopwatch.GetElapsedTime(since) >= TurnMax)
+            if (NextRequest - first >= RequestsBetweenLooks && (NextRequest - first) % RequestsBetweenLooks == 0 && _context.Clock.Since(since) >= TurnMax)
             {
                 if (TryAnswerSoFar(turn, before))
-                    TellBatch();
+                    PostBatch();
                 return;
             }
 
-            if (_next == lookAheadAt)
-                lookAheadAt = turn.Engine.LookAhead(session, _batch, _next);
-            var follows = _next > first;
-            var result = turn.Engine.Execute(session, _batch[_next++], turn.NowMs, follows);
-            if (_large is { IsTaken: true })
+            if (NextRequest == lookAheadAt)
+                lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
+            var follows = NextRequest > first;
+            var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
+            if (Large is { IsTaken: true })
                 DropLarge();
             switch (result)
             {
                 case ExecutionResult.Blocked:
-                    if (_next == _batch.Count)
+                    if (NextRequest == Batch.Count)
                     {
                         DropLarge();
                         ReleaseInput();
@@ -439,96 +371,18 @@ internal sealed class ClientConnection : TcpConnection, IKeyspaceWork, ISessionH
     }
 
     /// <inheritdoc/>
-    protected override bool OnInput()
-    {
-        var engine = _turn!.Engine;
-        _parser.Unauthenticated = engine.MustAuthenticate(Session);
-        _parser.BulkLengthMax = engine.Settings.ProtoMaxBulkLength;
-        _parser.MultibulkMax = engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
-        _batch.Clear();
-        _next = 0;
-        _batchStart = InputStart;
-        var status = _parser.Parse(Buffer, InputStart, InputEnd, _batch, out var consumed);
-        InputStart = consumed;
-        HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && _batch.Count > 0;
-        _protocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
-        if (_batch.Count == 0 && _protocolError is null)
-        {
-            if (InputEnd - InputStart <= engine.Settings.QueryBufferLimit && TakeLarge(engine))
-                return true;
-            Close();
-            return false;
-        }
-        Volatile.Write(ref _baton, Told);
-        TellBatch();
-        return Interlocked.CompareExchange(ref _baton, LeftToActor, Told) == DoneDuringTell;
-    }
-
-    /// <summary>
-    /// A large argument is received where it can stay, once the client has sent a part of it: no memory is taken for a length that was merely announced. False if it is longer than a client may send.
-    /// </summary>
-    private bool TakeLarge(CommandEngine engine)
-    {
-        var length = _parser.AwaitedLength;
-        if (length < LargeValue.LengthMin || InputEnd - InputStart < SentBeforeLarge || !_parser.MayReceiveElsewhere)
-            return true;
-        if (_parser.AwaitedOffset + (long)length > engine.Settings.QueryBufferLimit)
-            return false;
-        try
-        {
-            var large = engine.Store.CreateLargeValue(length);
-            Interlocked.Exchange(ref _large, large);
-            ReceiveElsewhere(large.Memory, InputStart + _parser.AwaitedOffset);
-        }
-        catch (Exception e) when (e is OutOfMemoryException or ObjectDisposedException)
-        {
-            return false;
-        }
-
-        // Whoever closes the connection drops the value, but may have looked a moment too early.
-        if (!IsClosed)
-            return true;
-        Interlocked.Exchange(ref _large, null)?.Release();
-        return false;
-    }
-
-    /// <inheritdoc/>
-    protected override bool OnReceivedElsewhere()
-    {
-        if (_large is not { } large)
-            return false;
-        _parser.ReceivedElsewhere(large.Address);
-        return OnInput();
-    }
+    protected override bool OnInput() => ReadBatch(_turn!.Engine, Session);
 
     /// <summary>What it waits for must not be given to nobody.</summary>
-    protected override void OnPeerEnded() => _keyspace.Tell(new ClientHungUp(this), ActorRefs.NoSender);
+    protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));
 
     /// <inheritdoc/>
     protected override void OnClosed()
     {
-        _keyspace.Tell(new ConnectionClosed(this), ActorRefs.NoSender);
-        _closed(this);
+        _context.Keyspace.Post(new ConnectionClosed(this));
+        _context.Gateway.Post(new SocketClosed(this));
     }
 
     /// <inheritdoc/>
     protected override void OnDrained() => Drained?.Invoke();
-}
-
-/// <summary>A client has connected.</summary>
-internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspaceWork
-{
-    public void Execute(KeyspaceTurn turn) => Connection.BeginIfAnnounced(turn);
-}
-
-/// <summary>A client will send no more, and is noticed although nothing is received from it.</summary>
-internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
-{
-    public void Execute(KeyspaceTurn turn) => turn.Engine.HangUp(Connection.Session);
-}
-
-/// <summary>A client has gone.</summary>
-internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWork
-{
-    public void Execute(KeyspaceTurn turn) => Connection.End(turn);
 }

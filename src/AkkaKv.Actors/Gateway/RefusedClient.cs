@@ -1,17 +1,12 @@
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Gateway;
 
 /// <summary>A client of the TLS port that is not served: it is told why when the handshake is done, and disconnected.</summary>
-internal sealed class RefusedClient : TcpConnection
+internal sealed class RefusedClient(ConnectedSocket socket, TrafficCounters traffic, IMailbox gateway) : TcpConnection(socket, traffic)
 {
-    private readonly Action<RefusedClient> _closed;
-
-    /// <summary>Takes over an accepted socket.</summary>
-    public RefusedClient(ConnectedSocket socket, TrafficCounters traffic, Action<RefusedClient> closed)
-        : base(socket, traffic) => _closed = closed;
-
     /// <summary>Sends the reply and ends the connection.</summary>
     public void Refuse(ReadOnlySpan<byte> reply)
     {
@@ -30,5 +25,5 @@ internal sealed class RefusedClient : TcpConnection
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _closed(this);
+    protected override void OnClosed() => gateway.Post(new SocketClosed(this));
 }
