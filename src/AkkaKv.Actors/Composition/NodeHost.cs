@@ -246,7 +246,7 @@ public sealed class NodeHost(NodeSettings settings, ILoggerFactory loggers, Conf
 
         IActorRef sentinel = ActorRefs.Nobody;
         IActorRef router = ActorRefs.Nobody;
-        var fence = settings.Has(RoleSet.Data) && settings.Cluster.Enabled && settings.Replication.Fencing ? new Fence() : null;
+        var fence = settings.Has(RoleSet.Data) && settings.Cluster.Enabled && settings.Replication.Fencing ? new Fence(system.GetMachine().Clock) : null;
         if (settings.Has(RoleSet.Data))
             await StartDataNode(system, tls, fence).ConfigureAwait(false);
         if (settings.Has(RoleSet.Gateway))

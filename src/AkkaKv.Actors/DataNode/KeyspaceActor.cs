@@ -91,7 +91,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _persistence.IsRewriting = () => _aof.IsRewriting;
         _server = new ServerControl(_machine, settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
         _traffic = traffic;
-        _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory) { Fence = fence, OwesAnswers = _aof.Commits.OwesAnswers };
+        _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory, _machine) { Fence = fence, OwesAnswers = _aof.Commits.OwesAnswers };
         _replication.ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
         _streams = new WriteStreams(_replication, _aof);
         _engine = new CommandEngine(

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
@@ -7,8 +8,8 @@ namespace AkkaKv.Actors.Fencing;
 /// The master's lease as the keyspace sees it. The keyspace says here when the node becomes a master or ceases to be one, and reads whether it may write; the lease is
 /// renewed on another thread (<see cref="LeaseActor"/>), so that a long command does not cost it.
 /// </summary>
-/// <remarks>Times are those of <see cref="LeaseClock"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
-internal sealed class Fence
+/// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
+internal sealed class Fence(IClock clock)
 {
     private readonly Lock _gate = new();
     private Reign _reign = new("", 0, IsMaster: false, Epoch: 0);
@@ -104,17 +105,17 @@ internal sealed class Fence
     /// <summary>Whether a master may execute writes at this moment. Not by a slot map that may be out of date.</summary>
     public bool Holds()
     {
-        var now = LeaseClock.NowMs;
+        var now = clock.LeaseMs;
         return (now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded))
             || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
     }
 
     /// <summary>What becomes of writes at this moment.</summary>
     public WriteRight Look() =>
-        Holds() ? WriteRight.Granted : LeaseClock.NowMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
+        Holds() ? WriteRight.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
 
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
-    public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - LeaseClock.NowMs);
+    public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);
 
     /// <summary>A time during which the node has one role.</summary>
     /// <param name="RunId">The node's process.</param>

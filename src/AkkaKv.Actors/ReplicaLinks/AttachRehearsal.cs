@@ -8,6 +8,7 @@ using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -22,6 +23,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     /// <summary>After the start, when a node has more urgent things to do. A replica that comes earlier finds the code as it is.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
     private readonly string _directory;
     private CommandEngine? _engine;
@@ -60,14 +62,15 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     {
         var host = new ReplayHost();
         _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        _turn = new KeyspaceTurn(_engine, new CommitGate(), fence: null, Context.GetMachine());
+        _turn = new KeyspaceTurn(_engine, new CommitGate(), fence: null, _machine);
         _turn.Begin();
         FillStore(_engine);
         _replicas = new AttachedReplicas(
-            new ReplicationHistory(new ReplicationBuffer(), AttachedReplicas.NewId()),
+            new ReplicationHistory(new ReplicationBuffer(), _machine.Random.NextReplicationId()),
             new ReplicaSettings(TimeoutMs: 60_000, LagHardMax: long.MaxValue, LagSoftMax: long.MaxValue, LagSoftMs: 60_000),
             new FullSyncSettings(DelayMs: 0, ReplicasMax: 0, KeptMax: long.MaxValue),
-            _directory);
+            _directory,
+            _machine);
         _replicas.Attach(_engine, Context, NoLogger.Instance);
         var replica = Connect(_engine);
         _replicas.Handshake(replica).Apply("capa"u8, "eof"u8);
@@ -81,7 +84,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
         work.Execute(_turn);
         _replicas.FullSyncs.Cron();
         _turn.End();
-        if (_replicas.Roster.Views(Environment.TickCount64).Any(replica => replica.State != ReplicaState.Online))
+        if (_replicas.Roster.Views(_machine.Clock.MonotonicMs).Any(replica => replica.State != ReplicaState.Online))
             return;
 
         // What the start has left takes 2 ms to go through now, and took up to 8 under load. After two times it is old, and the collections that come pass over it.

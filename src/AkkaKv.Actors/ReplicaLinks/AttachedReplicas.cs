@@ -1,11 +1,12 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 using AkkaKv.Settings;
 
@@ -19,6 +20,7 @@ internal sealed class AttachedReplicas
 {
     private readonly ReplicationHistory _history;
     private readonly string _directory;
+    private readonly Machine _machine;
     private readonly ConditionalWeakTable<ClientSession, ReplicaHandshake> _handshakes = [];
     private readonly Dictionary<long, ReplicaFeed> _feeds = [];
 
@@ -33,10 +35,11 @@ internal sealed class AttachedReplicas
     /// <param name="settings">The rules for their links.</param>
     /// <param name="fullSync">The rules for full resynchronisations.</param>
     /// <param name="directory">Where temporary files may be.</param>
-    public AttachedReplicas(ReplicationHistory history, ReplicaSettings settings, FullSyncSettings fullSync, string directory)
+    /// <param name="machine">The node's machine.</param>
+    public AttachedReplicas(ReplicationHistory history, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Machine machine)
     {
-        (_history, _settings, _directory) = (history, settings, directory);
-        FullSyncs = new FullSyncs(this, history, fullSync);
+        (_history, _settings, _directory, _machine) = (history, settings, directory, machine);
+        FullSyncs = new FullSyncs(this, history, fullSync, machine);
     }
 
     /// <summary>The rules for the links of replicas, those that are attached already included.</summary>
@@ -75,7 +78,7 @@ internal sealed class AttachedReplicas
     /// <summary>Partial resynchronisations asked for and not granted.</summary>
     public long RefusedPartialSyncs { get; private set; }
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _machine.Clock.MonotonicMs;
 
     /// <summary>Connects it with the engine, and with the keyspace actor, whose children the feeding actors are.</summary>
     public void Attach(CommandEngine engine, IActorContext context, ILoggingAdapter log)
@@ -114,7 +117,7 @@ internal sealed class AttachedReplicas
         connection.CountMemoryIn(Traffic);
         connection.Send(session.Output);
         if (Quorum is not { IsOn: true })
-            _history.StartBacklog(NewId());
+            _history.StartBacklog(_machine.Random.NextReplicationId());
 
         // Once more: the stream may have begun only now, or have got a mark.
         var decision = handshake.Decide(_history.Decide(asked, offset), HashSeedMark());
@@ -123,7 +126,7 @@ internal sealed class AttachedReplicas
         Count(decision, asked);
         Log(Name(session), decision);
         var feed = new ReplicaFeed(
-            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)), Traffic);
+            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _machine.Random.NextHex(40), Traffic);
         _feeds.Add(session.Id, feed);
         Quorum?.Attached(session.Id, handshake);
         Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
@@ -208,9 +211,6 @@ internal sealed class AttachedReplicas
         foreach (var feed in _feeds.Values)
             feed.Wake();
     }
-
-    /// <summary>A new random id for a _history.</summary>
-    public static ReplicationId NewId() => ReplicationId.FromRandom(RandomNumberGenerator.GetBytes(ReplicationId.RandomLength));
 
     private void Count(SyncDecision decision, ReplicationId asked)
     {

@@ -6,6 +6,7 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.ReplicaLinks;
@@ -14,7 +15,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// The keyspace's side of the link to the master: which one is followed, the session in which its commands are executed, and what happens
 /// to data and history. Everything runs on the keyspace's turn, except <see cref="Show"/> and <see cref="KeyUse"/>.
 /// </summary>
-internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplicas replicas) : ISessionHost
+internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplicas replicas, IClock clock) : ISessionHost
 {
     private readonly ArrayBufferWriter<byte> _openTransaction = new();
 
@@ -54,7 +55,7 @@ internal sealed class FollowedMaster(ReplicationHistory history, AttachedReplica
     public int StreamDatabase => _session?.DatabaseIndex ?? _restoredDatabase;
 
     /// <summary>What the access clocks of keys mean that are loaded now.</summary>
-    public KeyUse KeyUse => _engine.KeyUseAt(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    public KeyUse KeyUse => _engine.KeyUseAt(clock.UnixMs());
 
     /// <summary>How the node's keys are counted.</summary>
     public KeyGrouping? Grouping => _engine.Store.Grouping;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Saving;
 using AkkaKv.Commands;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -13,7 +14,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
 /// their pieces to the actors of the replicas.
 /// </summary>
-internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings)
+internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Machine machine)
 {
     private readonly FullSyncQueue _queue = new(settings);
     private readonly Queue<FullSyncEffect> _due = new();
@@ -35,7 +36,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
     /// <summary>The database that the stream has selected now.</summary>
     public Func<int> StreamDatabase { get; set; } = () => 0;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => machine.Clock.MonotonicMs;
 
     /// <summary>Connects it with the engine and the keyspace actor.</summary>
     public void Attach(CommandEngine engine, IActorRef keyspace, ILoggingAdapter log) => (_engine, _keyspace, _log) = (engine, keyspace, log);
@@ -80,8 +81,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
         if (snapshot.Clear())
             return;
         var keyspace = _keyspace;
-        ThreadPool.UnsafeQueueUserWorkItem(
-            work => keyspace.Tell(work, ActorRefs.NoSender), new ReplicaWork.ClearSnapshot(replicas, snapshot), preferLocal: false);
+        machine.Workers.Run(() => keyspace.Tell(new ReplicaWork.ClearSnapshot(replicas, snapshot), ActorRefs.NoSender));
     }
 
     /// <summary>Performs effects in their order; what performing one leads to comes behind what is due already.</summary>
@@ -142,7 +142,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
         {
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : _engine.GetFunctionLibraries(),
         };
-        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000) }, AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers);
+        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000) }, machine.Clock, machine.Workers);
         _log.Info("A snapshot begins for {0} replicas", numbers.Count);
         var decided = new ReplicaInput.Decided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)

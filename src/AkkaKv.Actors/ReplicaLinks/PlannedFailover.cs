@@ -1,11 +1,12 @@
 using Akka.Event;
 using AkkaKv.Commands;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
-internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster roster)
+internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster roster, IClock clock)
 {
     private readonly FailoverCoordinator _core = new();
     private readonly List<FailoverEffect> _outbox = [];
@@ -27,7 +28,7 @@ internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster 
     /// <summary>Whether one is under way.</summary>
     public bool IsUnderWay => _core.IsUnderWay;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => clock.MonotonicMs;
 
     /// <summary>Connects it with the engine and with what it has done to the role.</summary>
     /// <param name="engine">Holds writes back.</param>

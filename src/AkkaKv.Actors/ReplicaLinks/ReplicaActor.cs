@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -20,6 +21,7 @@ internal sealed class ReplicaActor : HandlerActor, IWithTimers
     /// <summary>Unsent bytes from which on no more of the snapshot is asked for until the network has taken them.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly ReplicaFeed _feed;
     private readonly string _directory;
@@ -114,7 +116,7 @@ internal sealed class ReplicaActor : HandlerActor, IWithTimers
             return;
         }
 
-        if (Spools(() => _spool = new SnapshotSpool(AkkaKv.Node.Machine.Real.Disk, _directory, _feed.Number)))
+        if (Spools(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
             AskForPiece();
     }
 
@@ -204,7 +206,7 @@ internal sealed class ReplicaActor : HandlerActor, IWithTimers
 
     private void ArmTimer()
     {
-        var delayMs = Math.Max(1, _feed.Session.NextDeadline - Environment.TickCount64);
+        var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
         if (_feed.Session.State != ReplicaState.Closed)
             Timers.StartSingleTimer(nameof(ReplicaMessage.Tick), ReplicaMessage.Tick.Instance, TimeSpan.FromMilliseconds(delayMs));
     }
@@ -212,7 +214,7 @@ internal sealed class ReplicaActor : HandlerActor, IWithTimers
     private void Step(ReplicaInput input)
     {
         List<ReplicaEffect> outbox = [];
-        _feed.Session.Step(Environment.TickCount64, input, outbox);
+        _feed.Session.Step(_machine.Clock.MonotonicMs, input, outbox);
         foreach (var effect in outbox)
             Perform(effect);
     }

@@ -12,8 +12,10 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
@@ -36,6 +38,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly ReplicaRequests _requests;
     private readonly StreamUpkeep _upkeep;
     private readonly TlsContext _tls;
+    private readonly Machine _machine;
     private readonly List<UpkeepEffect> _upkeepEffects = [];
     private readonly PlannedFailover _failover;
     private readonly ClusterGuard _guard = new();
@@ -56,11 +59,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The master that an operator has named. It may belong to another cluster, as when data are copied from one to the other.</summary>
     private (string Host, int Port)? _chosenByOperator;
 
-    public ReplicationController(ReplicationSettings settings, GatewaySettings gateway, TlsContext tls, string directory)
+    public ReplicationController(ReplicationSettings settings, GatewaySettings gateway, TlsContext tls, string directory, Machine machine)
     {
-        _tls = tls;
+        (_tls, _machine) = (tls, machine);
         (_settings, _gateway) = (settings, gateway);
-        _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.BacklogSize }, AttachedReplicas.NewId());
+        _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.BacklogSize }, _machine.Random.NextReplicationId());
         var replicaSettings = new ReplicaSettings(
             TimeoutMs: (long)settings.Timeout.TotalMilliseconds,
             LagHardMax: gateway.ReplicaOutput.HardBytes,
@@ -68,14 +71,14 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             LagSoftMs: (long)gateway.ReplicaOutput.SoftTime.TotalMilliseconds);
         var fullSync = new FullSyncSettings(
             DelayMs: (long)settings.FullSyncDelay.TotalMilliseconds, ReplicasMax: settings.FullSyncReplicas, KeptMax: gateway.ReplicaOutput.HardBytes);
-        _replicas = new AttachedReplicas(_history, replicaSettings, fullSync, directory);
+        _replicas = new AttachedReplicas(_history, replicaSettings, fullSync, directory, machine);
         _replicas.FullSyncs.StreamDatabase = () => IsReplica ? _master!.StreamDatabase : 0;
-        _master = new FollowedMaster(_history, _replicas);
-        Quorum = new ShardQuorum(settings.Quorum, gateway, directory, _history, settings.MasterName);
+        _master = new FollowedMaster(_history, _replicas, machine.Clock);
+        Quorum = new ShardQuorum(settings.Quorum, gateway, directory, _history, settings.MasterName, machine);
         _replicas.Quorum = _master.Quorum = Quorum;
         _requests = new ReplicaRequests(_replicas, _master, Quorum, _guard);
         _upkeep = new StreamUpkeep((long)settings.PingPeriod.TotalMilliseconds);
-        _failover = new PlannedFailover(_history, _replicas.Roster);
+        _failover = new PlannedFailover(_history, _replicas.Roster, machine.Clock);
     }
 
     /// <summary>The node's part in the quorum of its shard.</summary>
@@ -140,7 +143,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The database that the stream has selected.</summary>
     private int StreamDatabase => IsReplica ? _master.StreamDatabase : Math.Max(_engine.Propagation.SelectedDatabase, 0);
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _machine.Clock.MonotonicMs;
 
     /// <summary>How other servers are connected to (tls-replication): by these certificates; null: without TLS.</summary>
     public TlsContext? OutgoingTls => _settings.Tls ? _tls : null;
@@ -185,11 +188,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <summary>
     /// The data that were loaded stand at this place of a history. A replica asks its master to continue from there; a master goes on under a new id, and
-    /// lets those continue who were there, too. A node that does not know yet what it is becomes a master with <see cref="ConfirmMaster"/>.
+    /// lets those continue who were there, too. A node that does not know yet what it is becomes a master with <see cref="ConfirmMaster"/>. Without an id the data begin a new history.
     /// </summary>
-    public void Restore(ReplicationId id, long offset, int streamDatabase)
+    public void Restore(ReplicationId? id, long offset, int streamDatabase)
     {
-        _history.Restore(id, offset);
+        _history.Restore(id ?? _machine.Random.NextReplicationId(), offset);
         _master.RestoreDatabase(streamDatabase);
         if (IsReplica)
             _history.Follow();
@@ -203,7 +206,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             return;
         _isRestored = false;
         _history.Follow();
-        _history.Promote(AttachedReplicas.NewId());
+        _history.Promote(_machine.Random.NextReplicationId());
         _engine.Propagation.ForgetSelectedDatabase();
     }
 
@@ -315,7 +318,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             if (effect == UpkeepEffect.AppendPing)
                 _history.Buffer.Append(StreamCommands.Ping);
             else if (!Quorum.IsOn)
-                _history.StopBacklog(AttachedReplicas.NewId());
+                _history.StopBacklog(_machine.Random.NextReplicationId());
         }
     }
 
@@ -526,7 +529,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             User: _settings.MasterUser,
             Password: _settings.MasterPassword,
             TimeoutMs: (long)_settings.Timeout.TotalMilliseconds,
-            RetrySpread: Random.Shared.NextDouble() / 2,
+            RetrySpread: _machine.Random.NextDouble() / 2,
             Takeover: takeover));
         _log.Info("REPLICAOF {0} enabled", new HostPort(host, port));
         _isRestored = false;
@@ -548,7 +551,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     {
         _hasDiverged = false;
         _log.Warning("A command got no memory after it may have changed something: replicas are resynchronised");
-        _history.StartAnew(AttachedReplicas.NewId());
+        _history.StartAnew(_machine.Random.NextReplicationId());
         _engine.Propagation.ForgetSelectedDatabase();
         _replicas.DropAll();
     }
@@ -561,14 +564,14 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             PromotedFrom?.Invoke(former.Host, former.Port);
         _master.Leave();
         _chosenByOperator = null;
-        _history.Promote(AttachedReplicas.NewId());
+        _history.Promote(_machine.Random.NextReplicationId());
         _log.Info("MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", _history.Id, _history.SecondId, _history.SecondOffset);
         if (_master.Failed.Any)
         {
             // Others have executed what this node could not: they would go on with data that are not their master's.
             _log.Warning("This node could not execute all commands of its former master. Its data count from now on, and whoever follows it gets everything anew");
             _master.Failed.Forget();
-            _history.StartAnew(AttachedReplicas.NewId());
+            _history.StartAnew(_machine.Random.NextReplicationId());
         }
 
         _replicas.DropAll();

@@ -1,9 +1,10 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Akka.Event;
 using AkkaKv.Actors.Fencing;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -33,6 +34,7 @@ internal sealed class ShardQuorum
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
     private readonly StandingText _text;
+    private readonly Machine _machine;
 
     private IReadOnlyList<string> _declared;
     private ILoggingAdapter _log = null!;
@@ -50,9 +52,10 @@ internal sealed class ShardQuorum
     private long? _troubledSince;
     private string? _loggedProblem;
 
-    public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history, string shardName)
+    public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history, string shardName, Machine machine)
     {
-        (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(AkkaKv.Node.Machine.Real.Disk, directory), settings.ReplyTimeout);
+        _machine = machine;
+        (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(machine.Disk, directory), settings.ReplyTimeout);
         _text = new StandingText(shardName, _file.FilePath);
         _declared = [.. settings.Nodes.Select(node => node.ToString())];
         Standing = new QuorumStanding(new HostPort(gateway.ReachableHost, gateway.ReachablePort).ToString());
@@ -118,7 +121,7 @@ internal sealed class ShardQuorum
         CommittedOffset = _leadership?.CommittedOffset,
     };
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _machine.Clock.MonotonicMs;
 
     /// <summary>Whether quorum.json claims what is no longer true: nothing more is committed until it has been replaced.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
@@ -168,7 +171,7 @@ internal sealed class ShardQuorum
             return;
         }
 
-        _journal = new StandingJournal(Standing, _history, _file, StandingJournal.ReadBoot(), _text, log);
+        _journal = new StandingJournal(Standing, _history, _file, _machine.Disk.BootId, _text, log);
         _journal.Begin();
     }
 
@@ -292,7 +295,7 @@ internal sealed class ShardQuorum
     }
 
     /// <summary>What this node says to the master that it connects to; null: it has nothing to say.</summary>
-    public QuorumStatement? Introduce() => IsOn ? Standing.Introduce(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), _history.Offset) : null;
+    public QuorumStatement? Introduce() => IsOn ? Standing.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
     /// <summary>A mark is being executed: it counts when it is in this node's history.</summary>
     public void Passing(QuorumMark mark) => _passing = mark;
@@ -373,7 +376,7 @@ internal sealed class ShardQuorum
     private void Append(QuorumLeadership leadership, QuorumMark mark)
     {
         var isFirst = !leadership.IsMarked;
-        _history.StartBacklog(AttachedReplicas.NewId());
+        _history.StartBacklog(_machine.Random.NextReplicationId());
         _history.Buffer.Append(mark.Encode());
         leadership.Marked(mark, _history.Offset);
         _journal!.Marked();

@@ -15,7 +15,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// <param name="standing">What is kept.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">Where it is kept.</param>
-/// <param name="boot">See <see cref="ReadBoot"/>.</param>
+/// <param name="boot">The id of this start of the machine. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
 /// <param name="text">The words for the log.</param>
 /// <param name="log">The log.</param>
 internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistory history, QuorumFile file, string boot, StandingText text, ILoggingAdapter log)
@@ -66,20 +66,6 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
 
     /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
-
-    /// <summary>Linux numbers the starts of a machine. Elsewhere this is empty, and a node that was killed counts again when a master has readmitted it.</summary>
-    public static string ReadBoot()
-    {
-        const string Path = "/proc/sys/kernel/random/boot_id";
-        try
-        {
-            return File.Exists(Path) ? File.ReadAllText(Path).Trim() : "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
 
     /// <summary>The node has not loaded its data yet, and knows who counts. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
     public void Begin()

@@ -1,11 +1,11 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -19,6 +19,7 @@ internal sealed class UpstreamActor : HandlerActor, IWithTimers
 {
     private static readonly TimeSpan ViewPeriod = TimeSpan.FromMilliseconds(500);
 
+    private readonly Machine _machine = Context.GetMachine();
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly FollowedMaster _master;
     private readonly IActorRef _keyspace;
@@ -64,7 +65,7 @@ internal sealed class UpstreamActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => _machine.Clock.MonotonicMs;
 
     /// <summary>How to make one; see the constructor.</summary>
     public static Props Props(FollowedMaster master, IActorRef keyspace, TrafficCounters traffic, int databaseCount, Func<TlsContext?> tls) =>
@@ -308,21 +309,8 @@ internal sealed class UpstreamActor : HandlerActor, IWithTimers
     {
         var attempt = ++_attempt;
         var self = Self;
-        var tls = _tls();
-        var source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null;
-        _ = ConnectAsync();
-
-        async Task ConnectAsync()
-        {
-            try
-            {
-                self.Tell(new UpstreamMessage.ConnectEnded(attempt, await Connector.ConnectAsync(host, port, tls, source).ConfigureAwait(false), ""), ActorRefs.NoSender);
-            }
-            catch (Exception error) when (Connector.IsFailure(error))
-            {
-                self.Tell(new UpstreamMessage.ConnectEnded(attempt, null, error.Message), ActorRefs.NoSender);
-            }
-        }
+        var request = new ConnectRequest(host, port, _tls()) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null };
+        _machine.Network.Connect(request, result => self.Tell(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? ""), ActorRefs.NoSender));
     }
 
     private void Disconnect()

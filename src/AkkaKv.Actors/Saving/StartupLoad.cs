@@ -146,7 +146,7 @@ internal sealed class StartupLoad(
         if (load is AofLoad file)
             aof.Continue(file.TakeIncrement());
         if (place is { } history)
-            replication.Restore(keepsHistory ? history.Id : AttachedReplicas.NewId(), history.Offset, history.StreamDatabase);
+            replication.Restore(keepsHistory ? history.Id : null, history.Offset, history.StreamDatabase);
         _log.Info("Done loading data, keys loaded: {0}, keys expired: {1}.", persistence.Loaded.Keys, persistence.Loaded.Expired);
         _log.Info("DB loaded from disk: {0:0.000} seconds", elapsed.TotalSeconds);
         End(Done.Instance);

@@ -24,7 +24,7 @@ internal sealed class JournalledNode
 
     public QuorumStanding Standing { get; } = new("a:1");
 
-    public ReplicationHistory History { get; } = new(new ReplicationBuffer(), AttachedReplicas.NewId());
+    public ReplicationHistory History { get; } = new(new ReplicationBuffer(), SystemRandom.Instance.NextReplicationId());
 
     public StandingJournal Journal { get; }
 
@@ -43,7 +43,7 @@ internal sealed class JournalledNode
     {
         Verdict = Journal.Examine(files);
         if (files.History is { } text && ReplicationId.TryParse(System.Text.Encoding.ASCII.GetBytes(text), out var id))
-            History.Restore(Verdict.KeepsHistory ? id : AttachedReplicas.NewId(), files.Offset);
+            History.Restore(Verdict.KeepsHistory ? id : SystemRandom.Instance.NextReplicationId(), files.Offset);
         if (keepsStream)
             History.Follow();
         Journal.Loaded();

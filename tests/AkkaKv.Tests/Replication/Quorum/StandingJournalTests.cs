@@ -1,6 +1,7 @@
 using Akka.Event;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
@@ -63,7 +64,7 @@ public sealed class StandingJournalTests : IDisposable
     {
         var node = Member(KeptBy.System);
         var files = node.AppendOnlyFile;
-        node.History.Promote(AttachedReplicas.NewId());
+        node.History.Promote(SystemRandom.Instance.NextReplicationId());
         node.Journal.FollowHistory();
         node.Journal.SetKept(files.Offset, KeptBy.System);
         node.Mark(4);
@@ -153,7 +154,7 @@ public sealed class StandingJournalTests : IDisposable
         node.Journal.Ended(0);
         Assert.False(node.Journal.MayConfirm);
         node.Write(KeptBy.Memory);
-        node.History.Promote(AttachedReplicas.NewId());
+        node.History.Promote(SystemRandom.Instance.NextReplicationId());
         node.Journal.FollowHistory();
         Assert.True(Start(Rebooted).Load(files).Standing.IsWhole);
     }
