@@ -1,0 +1,128 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>
+/// A client library: finds a server, and says what became of each request. It repeats only what was answered MOVED. It keeps a connection as long as
+/// the server answers, so a direct client stays with a deposed master.
+/// </summary>
+internal sealed class Client
+{
+    private const int RedirectsMax = 2;
+    private const int MasterSearchMax = 4;
+
+    private static readonly string[] ReasonsToLeave = ["READONLY ", "MASTERDOWN ", "CLUSTERDOWN ", "LOADING "];
+
+    private readonly WorkloadContext _context;
+    private readonly SimulationRandom _random;
+    private readonly string _name;
+    private readonly bool _isDirect;
+    private readonly long _timeoutMs;
+    private ClientLink? _link;
+
+    public Client(WorkloadContext context, SimulationRandom random, string role, bool needsRouter = false)
+    {
+        (_context, _random, _name) = (context, random, $"{role}-{context.NextNumber()}");
+        _isDirect = !needsRouter && random.Chance(context.Options.DirectShare);
+        _timeoutMs = random.Between(context.Options.TimeoutMaxMs / 5, context.Options.TimeoutMaxMs);
+    }
+
+    /// <summary>Whether the next request uses the connection of the last one.</summary>
+    public bool IsConnected => _link is { IsOpen: true };
+
+    /// <summary>How long the server may block a request, on top of the timeout.</summary>
+    public long BlockMs { get; init; }
+
+    public void Send(Request request, Action<Answer> done) => Send([request], answers => done(answers[0]));
+
+    /// <summary>Sends a pipeline; the next one may follow when it is done.</summary>
+    public void Send(IReadOnlyList<Request> requests, Action<Answer[]> done) => Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
+
+    public void Disconnect()
+    {
+        _link?.Close();
+        _link = null;
+    }
+
+    /// <summary>Gives the connection to use; null: no master was found.</summary>
+    private void Connect(int attempts, Action<ClientLink?> then)
+    {
+        if (IsConnected)
+        {
+            then(_link);
+            return;
+        }
+        var addresses = _isDirect && _context.Target.DataNodes() is { Count: > 0 } nodes ? nodes : _context.Target.Routers;
+        var link = _link = _context.NewLink(addresses[(int)_random.Between(0, addresses.Count - 1)]);
+        if (!_isDirect || _context.Target.HasShards)
+        {
+            then(link);
+            return;
+        }
+
+        // Without shards a replica answers reads, which may be stale. Clients of sentinels ask for the role, too.
+        link.Call(["ROLE"], Math.Min(_timeoutMs, 1000), role =>
+        {
+            if (role is not { Items: [{ Text: "master" }, ..] })
+                Disconnect();
+            if (IsConnected || attempts > 1)
+                Connect(attempts - 1, then);
+            else
+                then(null);
+        });
+    }
+
+    private void Send(ClientLink? link, IReadOnlyList<Request> requests, int redirects, Action<Answer[]> done)
+    {
+        var sentMs = _context.Queue.NowMs;
+        if (link is null)
+        {
+            done([.. requests.Select(request => new Answer(request, Outcome.Refused, null, "no master", sentMs, sentMs))]);
+            return;
+        }
+        if (_context.Trace.IsDetailed)
+            _context.Trace.Note(_name, $"sends to {link}: {string.Join(" | ", requests)}");
+        link.Send([.. requests.SelectMany(request => request.Commands)], _timeoutMs + BlockMs, (replies, wasSent) =>
+        {
+            var answers = Judge(requests, replies, wasSent, link.ToString(), sentMs);
+            var isMoved = _isDirect && FollowErrors(replies);
+            if (isMoved && redirects > 0 && answers.All(answer => answer is { Outcome: Outcome.Refused, Request.FollowsWatch: false }))
+                Send(_link, requests, redirects - 1, done);
+            else
+                done(answers);
+        });
+    }
+
+    private Answer[] Judge(IReadOnlyList<Request> requests, RespValue?[] replies, bool wasSent, string server, long sentMs)
+    {
+        var answers = new Answer[requests.Count];
+        for (int index = 0, position = 0; index < answers.Length; position += requests[index++].Commands.Length)
+        {
+            var own = replies[position..(position + requests[index].Commands.Length)];
+            var outcome = wasSent ? Replies.Judge(requests[index], own, _isDirect) : Outcome.Refused;
+            answers[index] = new Answer(requests[index], outcome, own[^1], server, sentMs, _context.Queue.NowMs);
+            _context.Count(answers[index]);
+            if (_context.Trace.IsDetailed)
+                _context.Trace.Note(_name, answers[index].ToString());
+        }
+        return answers;
+    }
+
+    /// <summary>Leaves a data node that cannot serve; true if it has named another.</summary>
+    private bool FollowErrors(RespValue?[] replies)
+    {
+        if (replies.FirstOrDefault(reply => Replies.IsError(reply, "MOVED ")) is { } moved)
+        {
+            var address = moved.Text.Split(' ')[2];
+            var colon = address.LastIndexOf(':');
+            Disconnect();
+            _link = _context.NewLink((address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture)));
+            return true;
+        }
+        if (replies.Any(reply => ReasonsToLeave.Any(reason => Replies.IsError(reply, reason))))
+            Disconnect();
+        return false;
+    }
+}

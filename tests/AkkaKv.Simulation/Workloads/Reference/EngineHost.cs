@@ -1,0 +1,93 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Simulation.Workloads.Reference;
+
+/// <summary>What an engine needs around it to be a master without replicas, files or a clock.</summary>
+internal sealed class EngineHost : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
+{
+    private const string Unsupported = "ERR not in a lone engine";
+
+    public long TimestampNanoseconds => 0;
+
+    public long UnixTimeMicroseconds => 0;
+
+    public ServerFacts Facts { get; } = new() { RunId = new string('0', 40), ProcessId = 0, Port = 0, StartedAtMs = 0 };
+
+    public LoadingFacts? Loading => null;
+
+    public bool IsReplica => false;
+
+    public bool IsMasterLinkUp => false;
+
+    public bool IsFailingOver => false;
+
+    public long Offset => 0;
+
+    public long BacklogMemory => 0;
+
+    public long InputBytes => 0;
+
+    public long OutputBytes => 0;
+
+    public ConnectionBuffers Buffers => default;
+
+    public ProcessCounters GetCounters() => default;
+
+    public PersistenceFacts GetPersistence() => new();
+
+    public ReplicationFacts GetFacts() => new() { ReplicationId = new string('0', 40) };
+
+    public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
+
+    public string? ApplySetting(string name, string value) => null;
+
+    public string? RewriteConfiguration() => Unsupported;
+
+    public string? Shutdown(ShutdownOptions options) => Unsupported;
+
+    public string? ReplicaOf(string? host, int port) => Unsupported;
+
+    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) => Unsupported;
+
+    public string? AbortFailover() => Unsupported;
+
+    public int CountReplicasWithin(int maxLagSeconds) => 0;
+
+    public int CountReplicasAt(long offset) => 0;
+
+    public void FillRandom(Span<byte> bytes) => bytes.Clear();
+
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+    }
+
+    public void Sleep(TimeSpan time)
+    {
+    }
+
+    public void RequestAcknowledgements()
+    {
+    }
+
+    public void Diverged()
+    {
+    }
+
+    public void BeginSync(ClientSession session, in Arguments request)
+    {
+    }
+
+    public void ReplicaConfiguration(ClientSession session, in Arguments request)
+    {
+    }
+
+    public void OutputReady()
+    {
+    }
+
+    public void Close(string reason)
+    {
+    }
+}

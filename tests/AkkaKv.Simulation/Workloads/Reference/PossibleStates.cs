@@ -1,0 +1,87 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Simulation.Workloads.Reference;
+
+/// <summary>A request of a group's history.</summary>
+/// <param name="Request">What it does to the group.</param>
+/// <param name="Expected">The reply that the reference must give; null: any.</param>
+/// <param name="Answer">What the client saw.</param>
+/// <param name="MayGoBack">Whether the group may have returned to an earlier state before it.</param>
+internal sealed record Step(Request Request, RespValue? Expected, Answer Answer, bool MayGoBack);
+
+/// <summary>The states of a group that explain all replies so far.</summary>
+/// <remarks>
+/// A loss or an eviction before every step multiplies the states. So a search that is not exhaustive assumes one only when nothing else explains a reply.
+/// What it finds is possible, but when it finds nothing, only an exhaustive search proves a violation.
+/// </remarks>
+internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, bool isExhaustive)
+{
+    private const long WorkMax = 20_000;
+
+    private readonly long _workEnd = keys.Work + WorkMax;
+    private readonly List<Request> _unknown = [];
+    private readonly HashSet<GroupState> _past = [keys.Empty];
+    private HashSet<GroupState> _current = [keys.Empty];
+
+    public bool IsExhaustive => isExhaustive;
+
+    /// <summary>Whether the search has cost too much and is incomplete, so that it proves nothing.</summary>
+    public bool IsOverBudget => keys.Work > _workEnd;
+
+    /// <summary>Takes the next step; false if no state explains it.</summary>
+    public bool TryTake(Step step)
+    {
+        if (step.Answer.Outcome == Outcome.Unknown)
+        {
+            _unknown.Add(step.Request);
+            return true;
+        }
+        return (!isExhaustive && TryTake(step, Reachable(mayGoBack: false, mayEvict: false))) || TryTake(step, Reachable(step.MayGoBack, mayEvict: true));
+    }
+
+    /// <summary>The replies that would have been right.</summary>
+    public IEnumerable<RespValue> RepliesTo(Step step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
+
+    /// <summary>The states that the group can reach without a further request.</summary>
+    public List<GroupState> Reachable(bool mayGoBack, bool mayEvict)
+    {
+        List<GroupState> states = [.. mayGoBack ? _past : _current];
+        if (_unknown.Count == 0 && !mayEvict)
+            return states;
+        var seen = states.ToHashSet();
+        for (var index = 0; index < states.Count && !IsOverBudget; index++)
+            states.AddRange(Successors(states[index], mayEvict).Where(seen.Add));
+        return states;
+    }
+
+    private IEnumerable<GroupState> Successors(GroupState state, bool mayEvict)
+    {
+        for (var index = 0; index < _unknown.Count; index++)
+        {
+            if ((state.Applied & (1UL << index)) == 0)
+                yield return keys.Run(state, _unknown[index]).After with { Applied = state.Applied | (1UL << index) };
+        }
+        for (var index = 0; mayEvict && index < state.Keys.Length; index++)
+        {
+            if (state.Keys[index] is { } key && target.MayEvict(hasExpiry: key.DeadlineMs != 0))
+                yield return state.Without(index);
+        }
+    }
+
+    private bool TryTake(Step step, List<GroupState> candidates)
+    {
+        HashSet<GroupState> next = [];
+        foreach (var state in candidates.TakeWhile(_ => !IsOverBudget))
+        {
+            var (reply, after) = keys.Run(state, step.Request);
+            if (step.Expected is null || Replies.AreSame(step.Request.Name, reply, step.Expected))
+                next.Add(after);
+        }
+        if (next.Count == 0)
+            return false;
+        _past.UnionWith(candidates);
+        _past.UnionWith(next);
+        _current = next;
+        return true;
+    }
+}

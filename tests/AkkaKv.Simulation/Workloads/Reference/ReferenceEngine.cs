@@ -1,0 +1,67 @@
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Simulation.Workloads.Reference;
+
+/// <summary>One real engine that says what a command answers and does. Its time stands still, so nothing expires in it.</summary>
+internal sealed class ReferenceEngine : IDisposable
+{
+    private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
+    private readonly RequestBuilder _request = new();
+    private readonly ReplyReader _reader = new();
+    private readonly CommandEngine _engine;
+    private readonly ClientSession _session;
+    private readonly long _nowMs;
+
+    public ReferenceEngine(long unixTimeMs)
+    {
+        var host = new EngineHost();
+        _nowMs = unixTimeMs;
+        _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        _session = _engine.Connect(host, "reference:1", "reference:2", _nowMs);
+        Run("CONFIG", "SET", "rdbcompression", "no");
+    }
+
+    public RespValue Run(params ReadOnlySpan<string> command)
+    {
+        Begin(command);
+        return Execute();
+    }
+
+    /// <summary>Gives a key the value of a DUMP payload and a deadline (0: none).</summary>
+    public void Restore(string key, long deadlineMs, byte[] payload)
+    {
+        Begin(["RESTORE", key, $"{deadlineMs}"]);
+        _request.Add(payload);
+        _request.Add("REPLACE"u8);
+        _request.Add("ABSTTL"u8);
+        if (Execute() is { IsError: true } error)
+            throw new InvalidOperationException($"The reference cannot restore {key}: {error}");
+    }
+
+    public void Dispose()
+    {
+        _engine.Dispose();
+        _store.Dispose();
+    }
+
+    private void Begin(ReadOnlySpan<string> arguments)
+    {
+        _request.Clear();
+        foreach (var argument in arguments)
+            _request.Add(Encoding.UTF8.GetBytes(argument));
+    }
+
+    private RespValue Execute()
+    {
+        _engine.Execute(_session, _request.Build(), _nowMs);
+        var (output, position) = (_session.Output, 0);
+        var status = _reader.Read(output.IsSingleSegment ? output.First.Span : output.ToArray(), ref position, out var reply);
+        output.Clear();
+        return status == ParseStatus.Ok ? reply : throw new InvalidOperationException("The reference did not answer.");
+    }
+}

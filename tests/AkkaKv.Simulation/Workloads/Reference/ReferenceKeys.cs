@@ -1,0 +1,46 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Simulation.Workloads.Reference;
+
+/// <summary>The keys of one group in the reference engine: runs a request on any state of them.</summary>
+internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string> names)
+{
+    private const int BytesPerWorkUnit = 1024;
+
+    private KeyState?[] _loaded = new KeyState?[names.Count];
+
+    public GroupState Empty => new(new KeyState?[names.Count], Applied: 0);
+
+    /// <summary>What all runs have cost; a run on small values is 1.</summary>
+    public long Work { get; private set; }
+
+    public (RespValue Reply, GroupState After) Run(GroupState before, Request request)
+    {
+        Load(before);
+        var reply = RespValue.Null;
+        foreach (var command in request.Commands)
+            reply = engine.Run(command);
+        Work += 1 + (before.Keys.Sum(key => key?.Payload.Length ?? 0) / BytesPerWorkUnit);
+        if (!request.IsWrite)
+            return (reply, before);
+        _loaded = [.. names.Select(Capture)];
+        return (reply, before with { Keys = _loaded });
+    }
+
+    private void Load(GroupState state)
+    {
+        for (var index = 0; index < names.Count; index++)
+        {
+            if (state.Keys[index] == _loaded[index])
+                continue;
+            if (state.Keys[index] is { } key)
+                engine.Restore(names[index], key.DeadlineMs, key.Payload);
+            else
+                engine.Run("DEL", names[index]);
+        }
+        _loaded = state.Keys;
+    }
+
+    private KeyState? Capture(string name) =>
+        engine.Run("DUMP", name) is { IsNull: false } dump ? new KeyState(dump.Bytes, Math.Max(0, engine.Run("PEXPIRETIME", name).Integer)) : null;
+}

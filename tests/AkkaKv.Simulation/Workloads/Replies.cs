@@ -1,0 +1,76 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>What replies mean according to docs/correctness.md and docs/operations.md, and when two of them say the same.</summary>
+internal static class Replies
+{
+    public const string NoFunction = "ERR Function not found";
+
+    private const int PendingIdleColumn = 2;
+
+    private static readonly string[] Refusals =
+        ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ", "NOSCRIPT ", NoFunction];
+
+    /// <summary>Judges the replies to the commands of one request. An error that is not listed counts as the command's result, so its checker rejects it.</summary>
+    public static Outcome Judge(Request request, RespValue?[] replies, bool isDirect)
+    {
+        var last = replies[^1];
+        if (request.Name != "EXEC")
+            return Judge(last, isDirect);
+        var queued = replies[(Array.FindIndex(request.Commands, command => command[0] == "MULTI") + 1)..^1];
+        if (queued.FirstOrDefault(reply => reply is { IsError: false, Text: not "QUEUED" }) is { } result)
+            throw new InvariantViolation("transactions", $"{request}: a command was executed outside of its transaction and answered {Show(result)}");
+        if (last is { IsNull: true } && (request.FollowsWatch || request.Commands[0][0] == "WATCH"))
+            return Outcome.Refused;
+        if (IsError(last, "ERR EXEC without MULTI") && replies[..^1].All(reply => Judge(reply, isDirect) == Outcome.Refused))
+            return Outcome.Refused;
+        return Judge(last, isDirect);
+    }
+
+    public static bool IsError(RespValue? reply, string prefix) => reply is { IsError: true } && reply.Text.StartsWith(prefix, StringComparison.Ordinal);
+
+    /// <summary>Compares two replies to a command, without what may differ between nodes: the order in a hash table, and idle times.</summary>
+    public static bool AreSame(string command, RespValue left, RespValue right) => command switch
+    {
+        _ when left.Kind != right.Kind || left.Items.Count != right.Items.Count => false,
+        _ when left.Items.Count == 0 => AreEqual(left, right),
+        "SMEMBERS" => left.Items.Select(item => item.Text).ToHashSet().SetEquals(right.Items.Select(item => item.Text)),
+        "HGETALL" => Fields(left).ToHashSet().SetEquals(Fields(right)),
+        "XPENDING" => left.Items.Zip(right.Items).All(rows => WithoutIdleTime(rows.First).SequenceEqual(WithoutIdleTime(rows.Second))),
+        _ => AreEqual(left, right),
+    };
+
+    public static string Show(RespValue reply) => Shorten(reply.ToString(), 300);
+
+    public static string Shorten(string text, int lengthMax) =>
+        (text.Length <= lengthMax ? text : $"{text[..(lengthMax / 2)]}...({text.Length} characters)...{text[^(lengthMax / 4)..]}").ReplaceLineEndings(" ");
+
+    private static Outcome Judge(RespValue? reply, bool isDirect)
+    {
+        if (reply is null || IsError(reply, "UNKNOWNOUTCOME ") || IsError(reply, "MISCONF The command was executed"))
+            return Outcome.Unknown;
+        if (!reply.IsError || !(Refusals.Any(prefix => IsError(reply, prefix)) || (isDirect && IsError(reply, "MOVED "))))
+            return Outcome.Executed;
+
+        // A script keeps what it wrote before one of its commands was refused.
+        return reply.Text.Contains(" script: ", StringComparison.Ordinal) ? Outcome.Unknown : Outcome.Refused;
+    }
+
+    private static bool AreEqual(RespValue left, RespValue right)
+    {
+        if (left.Kind != right.Kind || left.Integer != right.Integer || left.Items.Count != right.Items.Count || !left.Bytes.AsSpan().SequenceEqual(right.Bytes))
+            return false;
+        for (var index = 0; index < left.Items.Count; index++)
+        {
+            if (!AreEqual(left[index], right[index]))
+                return false;
+        }
+        return true;
+    }
+
+    private static IEnumerable<(string, string)> Fields(RespValue hash) => hash.Items.Chunk(2).Select(pair => (pair[0].Text, pair[^1].Text));
+
+    private static IEnumerable<string> WithoutIdleTime(RespValue row) => row.Items.Where((_, column) => column != PendingIdleColumn).Select(item => item.Text);
+}

@@ -1,0 +1,25 @@
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>What a server executes in one step: a command, or a transaction with its MULTI and EXEC. Its reply is that of the last command.</summary>
+internal sealed record Request(string[][] Commands, bool IsWrite)
+{
+    private const int ShownArgumentsMax = 10;
+
+    public string Name => Commands[^1][0];
+
+    /// <summary>Whether this is a transaction whose WATCH was an earlier request, so that it must not be sent on another connection.</summary>
+    public bool FollowsWatch { get; init; }
+
+    public static Request Read(params string[] command) => new([command], IsWrite: false);
+
+    public static Request Write(params string[] command) => new([command], IsWrite: true);
+
+    public static Request Transaction(params string[][] commands) => new([["MULTI"], .. commands, ["EXEC"]], IsWrite: true);
+
+    public Request Watching(string key) => this with { Commands = [["WATCH", key], .. Commands] };
+
+    public override string ToString() => string.Join("; ", Commands.Select(Show));
+
+    private static string Show(string[] command) =>
+        string.Join(' ', command.Take(ShownArgumentsMax).Select(argument => Replies.Shorten(argument, 60))) + (command.Length > ShownArgumentsMax ? " ..." : "");
+}

@@ -1,0 +1,55 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>What a sequential client keeps in a group of keys. Its commands must not depend on time or chance, which differ in the reference.</summary>
+/// <param name="Types">The type of each key, which is also the end of its name.</param>
+/// <param name="Write">Draws the next write.</param>
+internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
+{
+    /// <summary>The fields of hashes that may get a deadline.</summary>
+    public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
+
+    public string[] NewKeys(WorkloadContext context)
+    {
+        var tag = context.NewTag();
+        return [.. Types.Select((type, index) => $"{tag}{index}:{type}")];
+    }
+
+    /// <summary>Reads that show all of a key.</summary>
+    public static Request[] ReadsOf(string key) => [.. ValueReadsOf(key), Request.Read("PEXPIRETIME", key)];
+
+    private static Request[] ValueReadsOf(string key) => key[(key.LastIndexOf(':') + 1)..] switch
+    {
+        "hash" => [Request.Read("HGETALL", key), Request.Read(["HPEXPIRETIME", key, "FIELDS", $"{Fields.Length}", .. Fields])],
+        "list" => [Request.Read("LRANGE", key, "0", "-1")],
+        "set" => [Request.Read("SMEMBERS", key)],
+        "zset" => [Request.Read("ZRANGE", key, "0", "-1", "WITHSCORES")],
+        "stream" => [Request.Read("XRANGE", key, "-", "+"), Request.Read("XPENDING", key, "group", "-", "+", "100000")],
+        _ => [Request.Read("GET", key)],
+    };
+}
+
+/// <summary>What a write is made from.</summary>
+/// <param name="Context">The workload.</param>
+/// <param name="Random">The client's chance.</param>
+/// <param name="Keys">The keys of the group.</param>
+/// <param name="Number">How many writes the group has had that were not refused.</param>
+internal sealed record WriteDraw(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
+{
+    public string Key => Keys[0];
+
+    /// <summary>A value that no other write has.</summary>
+    public string Value => $"v{Context.NextNumber()}";
+
+    public string Deadline => Context.NewDistantDeadline();
+
+    public string Field => Random.Pick<string>(DataShape.Fields);
+
+    public string Amount => $"{Random.Between(1, 1000)}";
+
+    public long Roll(int sides) => Random.Between(0, sides - 1);
+
+    /// <summary>A value that compresses badly enough to keep its size in files and on links.</summary>
+    public string Text(long length) => Convert.ToBase64String(Random.Bytes((int)length * 3 / 4));
+}

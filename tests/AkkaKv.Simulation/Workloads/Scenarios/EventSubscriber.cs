@@ -1,0 +1,55 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>Subscribes at a router to the keyspace events of keys that one command writes. It may miss events, but must see none that no client caused.</summary>
+internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom random)
+{
+    private const string ChannelPrefix = "__keyspace@0__:";
+
+    private readonly Client _administrator = new(context, random, "events", needsRouter: true);
+    private readonly Dictionary<string, string[]> _writes = [];
+    private ClientLink? _link;
+    private bool _areEventsOn;
+
+    public void Start() => context.Repeat(() => random.Between(200, 1000), Turn);
+
+    public void Expect(Request write) => _writes[write.Commands[0][1]] = write.Commands[0];
+
+    private void Turn(Action next)
+    {
+        if (!_areEventsOn)
+        {
+            _administrator.Send(Request.Write("CONFIG", "SET", "notify-keyspace-events", "KA"), answer =>
+            {
+                _areEventsOn = answer is { Outcome: Outcome.Executed, Reply.IsError: false };
+                next();
+            });
+            return;
+        }
+        if (_link is not { IsOpen: true })
+        {
+            var link = _link = context.NewLink(random.Pick([.. context.Target.Routers]));
+            link.Pushed += Check;
+            link.Call(["PSUBSCRIBE", $"{ChannelPrefix}{WorkloadContext.KeyPrefix}*"], context.Options.TimeoutMaxMs, reply =>
+            {
+                if (reply is { IsError: true })
+                    link.Close();
+            });
+        }
+        next();
+    }
+
+    private void Check(RespValue message)
+    {
+        if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }] || !_writes.TryGetValue(channel.Text[ChannelPrefix.Length..], out var write))
+            return;
+        var hasExpiry = write.Contains("PXAT");
+
+        // A replica that is being promoted reports its master's eviction as a deletion.
+        var isCaused = name.Equals(write[0], StringComparison.OrdinalIgnoreCase) || (name == "expire" && hasExpiry) || (name is "evicted" or "del" && context.Target.MayEvict(hasExpiry));
+        if (!isCaused)
+            throw new InvariantViolation("events", $"{write[1]}: {_link} reported the event '{name}', but the only write of the key is {Request.Write(write)}");
+    }
+}

@@ -1,0 +1,63 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>A key, or the only field of a hash, with a short TTL. It must exist until its earliest possible deadline, and not after its latest.</summary>
+internal sealed class ExpiringSession(WorkloadContext context, bool isField, long ttlMs) : ICheckedKeys
+{
+    private readonly string _key = context.NewTag() + ":session";
+    private Answer? _lastRenewal;
+    private long _existsUntilMs = -1;
+    private long _goneAfterMs = -1;
+    private bool _isPersistent;
+
+    public IReadOnlyList<string> Keys => [_key];
+
+    public IEnumerable<Request> FinalReads => [Read];
+
+    /// <summary>Whether a write may still be executed at any time, and set a new deadline then.</summary>
+    public bool HasUnknownWrite { get; private set; }
+
+    public Request Create => isField ? Request.Transaction(["HSET", _key, "field", "value"], Renew.Commands[0]) : Request.Write("SET", _key, "value", "PX", $"{ttlMs}");
+
+    public Request Renew => isField ? Request.Write("HPEXPIRE", _key, $"{ttlMs}", "FIELDS", "1", "field") : Request.Write("PEXPIRE", _key, $"{ttlMs}");
+
+    public Request Persist => isField ? Request.Write("HPERSIST", _key, "FIELDS", "1", "field") : Request.Write("PERSIST", _key);
+
+    public Request Read => isField ? Request.Read("HEXISTS", _key, "field") : Request.Read("EXISTS", _key);
+
+    /// <summary>Checks an answer to any of the requests above; returns whether it shows that the session exists.</summary>
+    public bool Check(Answer answer)
+    {
+        if (answer.Request.IsWrite)
+            context.NoteShortTtl(ttlMs);
+        HasUnknownWrite |= answer is { Outcome: Outcome.Unknown, Request.IsWrite: true };
+        if (answer.Outcome != Outcome.Executed)
+            return false;
+        var creates = answer.Request.Name is "SET" or "EXEC";
+        var result = answer.Result is { Items: [var only] } ? only : answer.Result;
+        var exists = creates || result.Integer == 1;
+        if (!creates && !IsPossible(exists, answer.SentMs))
+        {
+            var expected = exists ? $"it had to expire by {_goneAfterMs} ms" : _isPersistent ? "it has no TTL" : $"it cannot expire before {_existsUntilMs} ms";
+            throw new InvariantViolation("expiry", $"{_key}: {answer}, but {expected}. Last change: {_lastRenewal?.ToString() ?? "none was executed"}");
+        }
+        if (exists && answer.Request.IsWrite)
+        {
+            _lastRenewal = answer;
+            _isPersistent = answer.Request.Name is "PERSIST" or "HPERSIST";
+            _existsUntilMs = _isPersistent ? long.MaxValue : answer.SentMs + ttlMs - context.ClockMarginMs;
+            _goneAfterMs = _isPersistent ? long.MaxValue : answer.EndedMs + ttlMs + context.ClockMarginMs;
+        }
+        return exists;
+    }
+
+    public void CheckFinal(Answer answer) => Check(answer);
+
+    /// <summary>The final check begins after the last deadline.</summary>
+    public bool AllowsScan(string key, bool isListed) => IsPossible(isListed, context.Queue.NowMs);
+
+    private bool IsPossible(bool exists, long sentMs) => exists
+        ? HasUnknownWrite || sentMs <= _goneAfterMs
+        : _lastRenewal is null || context.Queue.NowMs >= _existsUntilMs || context.MayHaveLostSince(_lastRenewal.SentMs) || context.Target.MayEvict(hasExpiry: !isField && !_isPersistent);
+}

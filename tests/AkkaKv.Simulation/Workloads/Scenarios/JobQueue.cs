@@ -1,0 +1,85 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>A list with several producers, and consumers that block. No job is delivered twice, and only a pop without an answer may take one away.</summary>
+internal sealed class JobQueue(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+{
+    private const int Producers = 2;
+    private const int Consumers = 2;
+
+    private readonly string _key = context.NewTag() + ":queue";
+
+    /// <summary>The push of each job; null while it is on its way.</summary>
+    private readonly Dictionary<string, Answer?> _pushes = [];
+    private readonly Dictionary<string, Answer> _deliveries = [];
+    private readonly Dictionary<string, long> _sentMs = [];
+    private int _unknownPops;
+
+    public IReadOnlyList<string> Keys => [_key];
+
+    public IEnumerable<Request> FinalReads => [Request.Read("LRANGE", _key, "0", "-1")];
+
+    public void Start(long meanPauseMs)
+    {
+        context.Checked.Add(this);
+        for (var index = 0; index < Producers; index++)
+        {
+            var producer = new Client(context, random, "producer");
+            context.Repeat(random, meanPauseMs * (Producers + Consumers), next => Push(producer, next));
+        }
+        for (var index = 0; index < Consumers; index++)
+        {
+            var consumer = new Client(context, random, "consumer") { BlockMs = random.Pick(1000, 3000) };
+            context.Repeat(random, meanPauseMs * Consumers * random.Pick(1, 3), next => Pop(consumer, next));
+        }
+    }
+
+    public void CheckFinal(Answer answer)
+    {
+        foreach (var job in answer.Result.Items)
+            Deliver(job.Text, answer);
+        if (context.Target.MayEvict(hasExpiry: false))
+            return;
+        var lost = _pushes.Where(push => push.Value is { Outcome: Outcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs) && !_deliveries.ContainsKey(push.Key)).ToList();
+        if (lost.Count > _unknownPops)
+            throw Violation($"{lost.Count} acknowledged jobs were neither delivered nor are they in the list, but only {_unknownPops} pops had an unknown outcome: {string.Join("; ", lost.Take(5).Select(push => push.Value))}");
+    }
+
+    private void Push(Client producer, Action next)
+    {
+        var job = $"job{context.NextNumber()}";
+        (_pushes[job], _sentMs[job]) = (null, context.Queue.NowMs);
+        producer.Send(Request.Write("RPUSH", _key, job), answer =>
+        {
+            _pushes[job] = answer;
+            if (answer.Outcome == Outcome.Executed && answer.Result.Integer < 1)
+                throw Violation($"{answer}, but the list has at least this job");
+            if (answer.Outcome == Outcome.Refused && _deliveries.TryGetValue(job, out var delivery))
+                throw Violation($"{answer}, but the job was delivered: {delivery}");
+            next();
+        });
+    }
+
+    private void Pop(Client consumer, Action next) => consumer.Send(Request.Write("BLPOP", _key, $"{consumer.BlockMs / 1000}"), answer =>
+    {
+        if (answer.Outcome == Outcome.Unknown)
+            _unknownPops++;
+        else if (answer.Outcome == Outcome.Executed && !answer.Result.IsNull)
+            Deliver(answer.Result.Items is [_, var job] ? job.Text : "", answer);
+        next();
+    });
+
+    private void Deliver(string job, Answer answer)
+    {
+        if (!_pushes.TryGetValue(job, out var push) || push is { Outcome: Outcome.Refused })
+            throw Violation($"{answer}, but the push of '{job}' was not executed: {push?.ToString() ?? "nobody sent it"}");
+
+        // A loss can undo a pop, but cannot put a job into the list twice.
+        if (_deliveries.TryGetValue(job, out var earlier) && (ReferenceEquals(earlier, answer) || !context.MayHaveLostSince(_sentMs[job])))
+            throw Violation($"{answer}, but '{job}' was delivered before: {earlier}");
+        _deliveries[job] = answer;
+    }
+
+    private InvariantViolation Violation(string problem) => new("queue", $"{_key}: {problem}");
+}

@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads.Reference;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>The Lua code of <see cref="DataShapes.Scripts"/>, and a client that loads it again and again, as deployments of an application do.</summary>
+internal static class ScriptLibrary
+{
+    public const string Script = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])";
+    public const string Function = "record";
+
+    private const string Library = $"#!lua name=workload\nredis.register_function('{Function}', function(KEYS, ARGV) {Script} end)";
+
+    public static string ScriptDigest { get; } = Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(Script)));
+
+    public static void Start(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
+    {
+        Request[] loads = [Request.Write("FUNCTION", "LOAD", "REPLACE", Library), Request.Write("SCRIPT", "LOAD", Script)];
+        foreach (var load in loads)
+            reference.Run(load.Commands[0]);
+        var client = new Client(context, random, "deployer", needsRouter: true);
+        var isLoaded = false;
+        context.Repeat(() => isLoaded ? random.Between(2000, 20_000) : 300, next => client.Send(loads, answers =>
+        {
+            isLoaded = answers.All(answer => answer is { Outcome: Outcome.Executed, Reply.IsError: false });
+            next();
+        }));
+    }
+}

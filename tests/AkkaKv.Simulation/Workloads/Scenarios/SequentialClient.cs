@@ -1,0 +1,77 @@
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads.Reference;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>Works on a group of keys for a while, then leaves it to the final check and begins another.</summary>
+internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params DataShape[] shapes)
+{
+    private const int PipelineLengthMax = 3;
+
+    /// <summary>Where writes may be lost, any subsequence of them may be a state, so histories must be short.</summary>
+    private const int LossyGroupLengthMax = 20;
+
+    private readonly Client _client = new(context, random, role);
+    private readonly List<KeyGroup> _earlier = [];
+    private DataShape _shape = shapes[0];
+    private KeyGroup? _group;
+    private int _groupLength;
+    private int _writes;
+
+    /// <summary>A write is about to be sent.</summary>
+    public event Action<Request>? Writing;
+
+    /// <summary>The most requests that a group gets.</summary>
+    public int GroupLengthMax { get; init; } = 120;
+
+    public double ReadShare { get; init; } = 0.35;
+
+    /// <summary>The share of the turns that read a group that the client has left.</summary>
+    public double RevisitShare { get; init; } = 0.05;
+
+    public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);
+
+    private void Turn(Action next)
+    {
+        if (_earlier.Count > 0 && random.Chance(RevisitShare))
+        {
+            var earlier = _earlier[(int)random.Between(0, _earlier.Count - 1)];
+            Send(earlier, [DrawRead(earlier)], next);
+            return;
+        }
+        var group = _group is { IsRetired: false } && _group.Length < _groupLength ? _group : BeginGroup();
+        var count = _writes > 0 && random.Chance(context.Options.PipelineShare) ? random.Between(2, PipelineLengthMax) : 1;
+        Send(group, [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))], next);
+    }
+
+    private KeyGroup BeginGroup()
+    {
+        if (_group is not null)
+            _earlier.Add(_group);
+        _shape = random.Pick<DataShape>(shapes);
+        var lengthMax = context.Target.KeepsAcknowledgedWrites ? GroupLengthMax : Math.Min(GroupLengthMax, LossyGroupLengthMax);
+        (_groupLength, _writes) = ((int)random.Between((lengthMax + 2) / 3, lengthMax), 0);
+        var keys = _shape.NewKeys(context);
+        return _group = new KeyGroup(context, reference, keys, keys.SelectMany(DataShape.ReadsOf));
+    }
+
+    private Request DrawRead(KeyGroup group)
+    {
+        var reads = DataShape.ReadsOf(group.Keys[(int)random.Between(0, group.Keys.Count - 1)]);
+        return random.Chance(0.6) ? reads[0] : random.Pick<Request>(reads);
+    }
+
+    private Request DrawWrite(KeyGroup group)
+    {
+        var write = _shape.Write(new WriteDraw(context, random, group.Keys, _writes));
+        Writing?.Invoke(write);
+        return write;
+    }
+
+    private void Send(KeyGroup group, Request[] requests, Action next) => _client.Send(requests, answers =>
+    {
+        _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != Outcome.Refused);
+        group.Check(answers);
+        next();
+    });
+}

@@ -1,0 +1,62 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>Keeps one session after the other alive by renewing its TTL. In the end it removes the TTL, or lets the session expire.</summary>
+internal sealed class SessionClient(WorkloadContext context, SimulationRandom random, bool isField)
+{
+    private readonly Client _client = new(context, random, "sessions");
+    private readonly List<ExpiringSession> _earlier = [];
+    private ExpiringSession? _session;
+    private long _renewalsLeft;
+
+    public void Start(long pauseMs) => context.Repeat(() => random.Between(pauseMs / 2, pauseMs * 3 / 2), next => Turn(pauseMs, next));
+
+    private void Turn(long pauseMs, Action next)
+    {
+        if (_session is not { } session)
+        {
+            Begin((pauseMs * random.Pick(2, 3, 8)) + context.ClockMarginMs, next);
+        }
+        else if (_renewalsLeft-- > 0)
+        {
+            _client.Send(session.Renew, answer =>
+            {
+                if (!session.Check(answer) && answer.Outcome == Outcome.Executed)
+                    _session = null;
+                next();
+            });
+        }
+        else
+        {
+            // A renewal that is executed late would give a persistent session a TTL again.
+            _session = null;
+            var other = _earlier[^(int)random.Between(1, Math.Min(_earlier.Count, 4))];
+            if (!session.HasUnknownWrite && random.Chance(0.4))
+                Send(session, session.Persist, next);
+            else
+                Send(other, other.Read, next);
+        }
+    }
+
+    private void Begin(long ttlMs, Action next)
+    {
+        var session = new ExpiringSession(context, isField, ttlMs);
+        context.Checked.Add(session);
+        _client.Send(session.Create, answer =>
+        {
+            if (session.Check(answer))
+            {
+                (_session, _renewalsLeft) = (session, random.Pick(0, 0, 3, 20, 60));
+                _earlier.Add(session);
+            }
+            next();
+        });
+    }
+
+    private void Send(ExpiringSession session, Request request, Action next) => _client.Send(request, answer =>
+    {
+        session.Check(answer);
+        next();
+    });
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>A counter that several clients read and increment, by INCR or by WATCH and EXEC. Each value is given once, and values grow in real time.</summary>
+internal sealed class SharedCounter(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+{
+    private const int Clients = 3;
+
+    private readonly string _key = context.NewTag() + ":counter";
+    private readonly Dictionary<long, Answer> _increments = [];
+
+    /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
+    private Sighting? _highest;
+
+    /// <summary>The increments that were sent and not refused.</summary>
+    private long _valueMax;
+
+    public IReadOnlyList<string> Keys => [_key];
+
+    public IEnumerable<Request> FinalReads => [Read];
+
+    private Request Read => Request.Read("GET", _key);
+
+    public void Start(long meanPauseMs)
+    {
+        context.Checked.Add(this);
+        for (var index = 0; index < Clients; index++)
+        {
+            var client = new Client(context, random, "counter");
+            context.Repeat(random, meanPauseMs * Clients, next => Turn(client, next));
+        }
+    }
+
+    public void CheckFinal(Answer answer) => Check(answer, ValueOf(answer), _highest);
+
+    private void Turn(Client client, Action next)
+    {
+        var (floor, roll) = (_highest, random.Between(0, 9));
+        if (roll < 5)
+        {
+            Increment(client, Request.Write("INCR", _key), ValueOf, next);
+            return;
+        }
+        client.Send(roll < 8 ? [Read] : [Request.Read("WATCH", _key), Read], answers =>
+        {
+            var read = answers[^1];
+            if (read.Outcome == Outcome.Executed)
+                Check(read, ValueOf(read), floor);
+            if (answers is [{ Outcome: Outcome.Executed, Result.Text: "OK" }, { Outcome: Outcome.Executed }] && client.IsConnected)
+            {
+                var value = ValueOf(read) + 1;
+                Increment(client, Request.Transaction(["SET", _key, $"{value}"]) with { FollowsWatch = true }, _ => value, next);
+                return;
+            }
+
+            // A WATCH that is left over would fail a later transaction.
+            if (answers.Length > 1)
+                client.Disconnect();
+            next();
+        });
+    }
+
+    private void Increment(Client client, Request request, Func<Answer, long> valueOf, Action next)
+    {
+        var floor = _highest;
+        _valueMax++;
+        client.Send(request, answer =>
+        {
+            if (answer.Outcome == Outcome.Refused)
+                _valueMax--;
+            else if (answer is { Outcome: Outcome.Executed, Result.IsNull: false })
+                Check(answer, valueOf(answer), floor);
+            next();
+        });
+    }
+
+    private void Check(Answer answer, long value, Sighting? floor)
+    {
+        if (value > _valueMax)
+            throw Violation($"{answer}, but only {_valueMax} increments can have been executed");
+        if (!IsDurable(answer))
+            return;
+        if (floor is not null && IsDurable(floor.Answer) && value < floor.Value + (answer.Request.IsWrite ? 1 : 0))
+            throw Violation($"{answer}, but the counter was {floor.Value} before this was sent: {floor.Answer}");
+        if (answer.Request.IsWrite && _increments.TryGetValue(value, out var other) && IsDurable(other))
+            throw Violation($"{answer}, but another increment has made {value}, too: {other}");
+        if (answer.Request.IsWrite)
+            _increments[value] = answer;
+        if (_highest is null || value > _highest.Value || !IsDurable(_highest.Answer))
+            _highest = new Sighting(value, answer);
+    }
+
+    private bool IsDurable(Answer answer) => !context.MayHaveLostSince(answer.SentMs) && !context.Target.MayEvict(hasExpiry: false);
+
+    private long ValueOf(Answer answer) =>
+        answer.Result.IsNull ? 0 : long.TryParse(answer.Result.Text, CultureInfo.InvariantCulture, out var value) ? value : throw Violation($"{answer}, which is not a number");
+
+    private InvariantViolation Violation(string problem) => new("counter", $"{_key}: {problem}");
+
+    private sealed record Sighting(long Value, Answer Answer);
+}

@@ -1,0 +1,72 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>A lock by SET NX PX with several contenders. No two of them may be sure at the same time that they hold it.</summary>
+internal sealed class SharedLock(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+{
+    private const int Contenders = 3;
+    private const string Release = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
+
+    private readonly string _key = context.NewTag() + ":lock";
+    private readonly long _ttlMs = random.Pick(1000, 3000, 6000) + context.ClockMarginMs;
+
+    /// <summary>The last grant that was in force when it arrived, until its holder sends the release.</summary>
+    private Answer? _holder;
+
+    public IReadOnlyList<string> Keys => [_key];
+
+    public IEnumerable<Request> FinalReads => [Request.Read("PTTL", _key)];
+
+    public void Start(long meanPauseMs)
+    {
+        context.Checked.Add(this);
+        for (var index = 0; index < Contenders; index++)
+        {
+            var client = new Client(context, random, "contender");
+            context.Repeat(random, meanPauseMs * Contenders, next => Acquire(client, next));
+        }
+    }
+
+    public void CheckFinal(Answer answer)
+    {
+        if (answer.Result.Integer == -1 || answer.Result.Integer > _ttlMs + context.ClockMarginMs)
+            throw new InvariantViolation("lock", $"{_key}: {answer}, but the lock was always set with a TTL of {_ttlMs} ms");
+    }
+
+    private void Acquire(Client client, Action next)
+    {
+        var token = $"token{context.NextNumber()}";
+        client.Send(Request.Write("SET", _key, token, "NX", "PX", $"{_ttlMs}"), grant =>
+        {
+            context.NoteShortTtl(_ttlMs);
+            if (grant.Outcome != Outcome.Executed || grant.Result.IsNull)
+            {
+                next();
+                return;
+            }
+            if (IsInForce(grant))
+            {
+                if (_holder is not null && IsInForce(_holder))
+                    throw new InvariantViolation("lock", $"{_key}: {grant}, but another client still holds the lock: {_holder}");
+                _holder = grant;
+            }
+            context.Queue.AfterMs(random.Between(0, Math.Min(_ttlMs, 3000)), () => Unlock(client, token, grant, next));
+        });
+    }
+
+    private void Unlock(Client client, string token, Answer grant, Action next)
+    {
+        if (ReferenceEquals(_holder, grant))
+            _holder = null;
+        client.Send(Request.Write("EVAL", Release, "1", _key, token), answer =>
+        {
+            if (answer.Outcome == Outcome.Executed && answer.Result.Integer != 1 && IsInForce(grant))
+                throw new InvariantViolation("lock", $"{_key}: {answer}, but this client still held the lock: {grant}");
+            next();
+        });
+    }
+
+    private bool IsInForce(Answer grant) =>
+        context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs) && !context.Target.MayEvict(hasExpiry: true);
+}

@@ -1,0 +1,121 @@
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads.Reference;
+using AkkaKv.Simulation.Workloads.Scenarios;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>The clients of a world and the checkers of what they see. A broken promise is thrown as an <see cref="InvariantViolation"/> from an event.</summary>
+internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace) : IDisposable
+{
+    private const long CachePauseMs = 300;
+
+    private readonly WorkloadContext _context = new(options, target, network, queue, trace);
+    private readonly ReferenceEngine _reference = new(target.UnixStartMs);
+
+    /// <summary>The writes that were acknowledged.</summary>
+    public long Acknowledged => _context.Acknowledged;
+
+    /// <summary>The writes with an unknown outcome.</summary>
+    public long Unknown => _context.Unknown;
+
+    /// <summary>The true time of the last acknowledged write.</summary>
+    public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
+
+    /// <summary>The groups of keys that are no longer checked, because they had too many possible states.</summary>
+    public int UncheckedGroups => _context.Checked.Count(keys => keys is KeyGroup { IsUnchecked: true });
+
+    public void Start()
+    {
+        foreach (var kind in options.Kinds)
+            Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
+    }
+
+    /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> each key may go back to any earlier state, or vanish.</summary>
+    public void AllowLoss() => _context.AllowLoss();
+
+    /// <summary>The loss has happened: each key must keep the state in which the next request finds it.</summary>
+    public void EndLoss() => _context.EndLoss();
+
+    /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>
+    public void Stop() => _context.IsStopped = true;
+
+    /// <summary>
+    /// Stops the clients, waits for their timeouts and for the short TTLs (with twice the skew), and checks all keys through a router. It never gives up, so the
+    /// caller limits its time.
+    /// </summary>
+    public void Verify(Action done)
+    {
+        Stop();
+        new FinalCheck(_context, random.Fork(), done).Start();
+    }
+
+    /// <summary>Frees the native memory of the reference.</summary>
+    public void Dispose() => _reference.Dispose();
+
+    private void Start(WorkloadKind kind, SimulationRandom chance, long pauseMs)
+    {
+        switch (kind)
+        {
+            case WorkloadKind.LargeValues:
+                new SequentialClient(_context, _reference, chance, "large-values", DataShapes.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
+                break;
+            case WorkloadKind.LargeCollections:
+                new SequentialClient(_context, _reference, chance, "large-collections", DataShapes.LargeCollections) { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
+                break;
+            case WorkloadKind.Cache:
+                var entry = DataShapes.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
+                new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(CachePauseMs);
+                break;
+            case WorkloadKind.ColdKeys or WorkloadKind.KeyspaceEvents:
+                StartColdKeys(chance, hasSubscriber: kind == WorkloadKind.KeyspaceEvents);
+                break;
+            case WorkloadKind.MultiKey:
+                new MultiKeyClient(_context, _reference, chance).Start(pauseMs);
+                break;
+            case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
+                // Several sessions at a time, so that a slot move is likely to meet one.
+                for (var index = 0; index < 3; index++)
+                    new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry).Start(Math.Clamp(3 * pauseMs, 100, 500));
+                break;
+            case WorkloadKind.Queue:
+                new JobQueue(_context, chance).Start(pauseMs);
+                break;
+            case WorkloadKind.Lock:
+                new SharedLock(_context, chance).Start(pauseMs);
+                break;
+            case WorkloadKind.SharedCounter:
+                new SharedCounter(_context, chance).Start(pauseMs);
+                break;
+            default:
+                if (kind == WorkloadKind.Scripts)
+                    ScriptLibrary.Start(_context, _reference, chance);
+                for (var index = 0; index < 2; index++)
+                    new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind)).Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
+                break;
+        }
+    }
+
+    private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)
+    {
+        var writer = new SequentialClient(_context, _reference, chance, "cold", DataShapes.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
+        writer.Start(400);
+        if (!hasSubscriber)
+            return;
+        var subscriber = new EventSubscriber(_context, chance);
+        writer.Writing += subscriber.Expect;
+        subscriber.Start();
+    }
+
+    private static DataShape[] ShapesOf(WorkloadKind kind) => kind switch
+    {
+        WorkloadKind.Strings => [DataShapes.Counter, DataShapes.Text],
+        WorkloadKind.Hashes => [DataShapes.Hash],
+        WorkloadKind.Lists => [DataShapes.Lists],
+        WorkloadKind.Sets => [DataShapes.Sets],
+        WorkloadKind.SortedSets => [DataShapes.SortedSet],
+        WorkloadKind.Streams => [DataShapes.Stream],
+        WorkloadKind.Transactions => [DataShapes.Transactions],
+        WorkloadKind.Scripts => [DataShapes.Scripts],
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
+}

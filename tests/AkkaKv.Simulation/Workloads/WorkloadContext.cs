@@ -1,0 +1,87 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>What all clients of a world share.</summary>
+internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, Trace trace)
+{
+    /// <summary>Every key of a workload begins so. Other keys are not checked.</summary>
+    public const string KeyPrefix = "{w";
+
+    private const long DayMs = 24 * 3600 * 1000;
+
+    private long _lossAllowedUntilMs = -1;
+    private long _lastNumber;
+    private int _turnsRunning;
+
+    public WorkloadOptions Options { get; } = options;
+
+    public WorkloadTarget Target { get; } = target;
+
+    public EventQueue Queue { get; } = queue;
+
+    public Trace Trace { get; } = trace;
+
+    /// <summary>Everything that is checked at the end.</summary>
+    public List<ICheckedKeys> Checked { get; } = [];
+
+    public bool IsStopped { get; set; }
+
+    public bool IsIdle => _turnsRunning == 0;
+
+    public long Acknowledged { get; private set; }
+
+    public long Unknown { get; private set; }
+
+    public long LastAcknowledgedMs { get; private set; }
+
+    /// <summary>By this true time all short TTLs have ended at every node, unless a request is executed late.</summary>
+    public long ExpiriesEndMs { get; private set; }
+
+    /// <summary>The most by which two nodes disagree about a deadline, with a margin for rounding.</summary>
+    public long ClockMarginMs => (2 * Target.SkewMaxMs) + 5;
+
+    public long NextNumber() => ++_lastNumber;
+
+    /// <summary>A hash tag that no other key has.</summary>
+    public string NewTag() => $"{KeyPrefix}{NextNumber()}}}";
+
+    /// <summary>A Unix time that no world reaches, and that differs from all others.</summary>
+    public string NewDistantDeadline() => $"{Target.UnixStartMs + (30 * DayMs) + NextNumber()}";
+
+    public ClientLink NewLink((string Host, int Port) address) => new(network, Queue, address.Host, address.Port);
+
+    public void AllowLoss() => _lossAllowedUntilMs = long.MaxValue;
+
+    public void EndLoss() => _lossAllowedUntilMs = Math.Min(_lossAllowedUntilMs, Queue.NowMs);
+
+    /// <summary>Whether a state that a key had at this true time or later may have been lost by now.</summary>
+    public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
+
+    public void NoteShortTtl(long ttlMs) => ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + ttlMs + ClockMarginMs);
+
+    public void Count(Answer answer)
+    {
+        if (answer is { Request.IsWrite: true, Outcome: Outcome.Executed })
+            (Acknowledged, LastAcknowledgedMs) = (Acknowledged + 1, answer.EndedMs);
+        else if (answer is { Request.IsWrite: true, Outcome: Outcome.Unknown })
+            Unknown++;
+    }
+
+    /// <summary>Runs one turn after the other until the workload stops. A turn calls its argument when it is over.</summary>
+    public void Repeat(Func<long> pauseMs, Action<Action> turn) => Queue.AfterMs(pauseMs(), () =>
+    {
+        if (IsStopped)
+            return;
+        _turnsRunning++;
+        turn(() =>
+        {
+            _turnsRunning--;
+            Repeat(pauseMs, turn);
+        });
+    });
+
+    /// <summary>As above, in bursts, so that a fault often finds a request on its way.</summary>
+    public void Repeat(SimulationRandom random, long meanPauseMs, Action<Action> turn) =>
+        Repeat(() => random.Chance(0.5) ? random.Between(0, 2) : random.Between(1, 4 * meanPauseMs), turn);
+}

@@ -1,0 +1,70 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>What clients do.</summary>
+internal enum WorkloadKind
+{
+    Strings,
+    Hashes,
+    Lists,
+    Sets,
+    SortedSets,
+    Streams,
+    Transactions,
+    Scripts,
+    LargeValues,
+    LargeCollections,
+    Cache,
+    ColdKeys,
+
+    /// <summary>Cold keys, and a subscriber to their keyspace events. It sets notify-keyspace-events.</summary>
+    KeyspaceEvents,
+    MultiKey,
+    KeyExpiry,
+    FieldExpiry,
+    Queue,
+    Lock,
+    SharedCounter,
+}
+
+/// <summary>Which clients a world has, and how busy they are.</summary>
+internal sealed record WorkloadOptions
+{
+    public IReadOnlyList<WorkloadKind> Kinds { get; init; } = Enum.GetValues<WorkloadKind>();
+
+    /// <summary>Roughly, of all clients together while the cluster answers.</summary>
+    public int RequestsPerSecond { get; init; } = 60;
+
+    /// <summary>The share of the clients that talk to data nodes instead of a router.</summary>
+    public double DirectShare { get; init; } = 0.3;
+
+    /// <summary>The share of a sequential client's turns that are pipelines.</summary>
+    public double PipelineShare { get; init; } = 0.2;
+
+    /// <summary>The longest that a client waits for a reply; each draws its own timeout.</summary>
+    public long TimeoutMaxMs { get; init; } = 8000;
+
+    /// <summary>About how much <see cref="WorkloadKind.Cache"/> writes in a minute. To cause eviction, maxmemory must leave less room.</summary>
+    public int CacheBytes { get; init; } = 3 << 20;
+
+    /// <summary>Leaves most kinds out, so that the others get enough requests to reach rare states (swarm testing).</summary>
+    public static WorkloadOptions Draw(SimulationRandom random)
+    {
+        var share = random.Pick(0.15, 0.3, 0.6);
+
+        // Every world has a frequent writer, and keys that nobody touches while faults happen.
+        WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
+        return new WorkloadOptions
+        {
+            Kinds = [.. Enum.GetValues<WorkloadKind>().Where(kind => random.Chance(share) || always.Contains(kind))],
+            RequestsPerSecond = (int)random.Between(35, 80),
+            DirectShare = random.Pick(0, 0.3, 0.6),
+            PipelineShare = random.Pick(0, 0.2, 0.5),
+            TimeoutMaxMs = random.Pick(1500, 8000, 15_000),
+        };
+    }
+
+    public override string ToString() =>
+        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms";
+}

@@ -1,0 +1,34 @@
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>Which keys a node may evict.</summary>
+internal enum EvictionPolicy
+{
+    NoEviction,
+    VolatileLru,
+    AllKeysLru,
+}
+
+/// <summary>The cluster as its clients know it, and what it promises them.</summary>
+internal sealed record WorkloadTarget
+{
+    /// <summary>At least one.</summary>
+    public required IReadOnlyList<(string Host, int Port)> Routers { get; init; }
+
+    /// <summary>The addresses of all data nodes now, whether they run or not.</summary>
+    public required Func<IReadOnlyList<(string Host, int Port)>> DataNodes { get; init; }
+
+    public bool HasShards { get; init; }
+
+    /// <summary>The Unix time at true time 0.</summary>
+    public required long UnixStartMs { get; init; }
+
+    /// <summary>The most by which any node's time of day ever differs from the true one, drift and jumps included. Less than a day.</summary>
+    public long SkewMaxMs { get; init; }
+
+    public EvictionPolicy Eviction { get; init; }
+
+    /// <summary>True with a quorum: no acknowledged write is lost and no read is stale. False: a key may go back to a state that it once had.</summary>
+    public required bool KeepsAcknowledgedWrites { get; init; }
+
+    public bool MayEvict(bool hasExpiry) => Eviction == EvictionPolicy.AllKeysLru || (hasExpiry && Eviction == EvictionPolicy.VolatileLru);
+}
