@@ -19,6 +19,8 @@ using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -30,7 +32,7 @@ namespace AkkaKv.Actors.DataNode;
 /// <c>/user/keyspace</c>: the only owner of the node's data. It executes batches of requests one at a time, on the thread that
 /// brings them (its dispatcher runs inline), so nothing in the keyspace needs a lock.
 /// </summary>
-internal sealed class KeyspaceActor : UntypedActor, IWithTimers
+internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
 {
     private const long HandoverMaxMs = 2_000;
 
@@ -86,12 +88,12 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         {
             FreesElsewhere = memory => _machine.Workers.Run(memory.Dispose),
         };
-        _persistence = new NodePersistence(settings.Persistence, settings.StateDirectory);
-        _aof = new NodeAof(settings.Persistence, settings.StateDirectory) { IsSaving = () => _persistence.IsSaving };
-        _persistence.IsRewriting = () => _aof.IsRewriting;
+        _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory, _machine) { Fence = fence, OwesAnswers = () => _aof!.Commits.OwesAnswers() };
+        var saving = new SavingContext(this, _machine, Self.AsMailbox(), _log.AsLog());
+        _persistence = new NodePersistence(saving, settings.Persistence, settings.StateDirectory);
+        _aof = new NodeAof(saving, settings.Persistence, settings.StateDirectory, new CommitGate(_machine.Clock, _replication.Quorum));
         _server = new ServerControl(_machine, settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
         _traffic = traffic;
-        _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory, _machine) { Fence = fence, OwesAnswers = _aof.Commits.OwesAnswers };
         _replication.ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
         _streams = new WriteStreams(_replication, _aof);
         _engine = new CommandEngine(
@@ -101,7 +103,6 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
         _server.Published = TellOtherNodes;
         _server.PlaceChosen = place => Context.ActorSelection("/user/place").Tell(place);
         _turn = new KeyspaceTurn(_engine, _aof.Commits, fence, _machine);
-        _aof.Commits.Quorum = _replication.Quorum;
         _replication.Quorum.KeepsMembers = settings.FoundShards is not null;
         _replication.Quorum.GivenUp = _aof.Commits.GiveUpQuorum;
         _server.WhileBusy = () => desk.Serve(_turn);
@@ -118,12 +119,22 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             settings.Replication.MasterName,
             startsAsMaster: settings.Cluster.Enabled && settings.Replication.ReplicaOf is null && settings.Replication.RoleWait > TimeSpan.Zero,
             _machine.Clock.MonotonicMs + (long)settings.Replication.RoleWait.TotalMilliseconds);
-        _startup = new StartupLoad(_persistence, _aof, settings, _engine, _replication);
+        _startup = new StartupLoad(saving, _persistence, _aof, settings, _replication, OnStartupLoaded);
         _server.LoadAof = _startup.Reload;
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    CommandEngine ISavingHost.Engine => _engine;
+
+    bool ISavingHost.AwaitsFsync => _replication.AwaitsFsync || _engine.AwaitsFsync;
+
+    bool ISavingHost.HasQuorum => _replication.Quorum.IsOn;
+
+    AofPlace? ISavingHost.GetPlace() => _replication.GetPlace();
+
+    RdbReplicationFacts? ISavingHost.GetHistory() => _replication.GetHistory();
 
     /// <summary>How to make one; see the constructor. It belongs on the inline dispatcher.</summary>
     public static Props Props(
@@ -143,18 +154,14 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
             var talk = _talk = CreateTalk(cluster);
             _server.Greeted = other => talk.Ask(other, cluster.Tell());
         }
-        _persistence.Attach(_engine, Self, _log, _replication.GetHistory);
-        _aof.Attach(_engine, Self, _log);
         _replication.DataAdopted = _aof.DataReplaced;
-        _replication.KeepAside = reason => OverwrittenData.Keep(_persistence, _aof, reason);
-        _aof.Place = _replication.GetPlace;
-        _aof.AwaitsFsync = () => _replication.AwaitsFsync || _engine.AwaitsFsync;
+        _replication.KeepAside = reason => OverwrittenData.Keep(_machine.Disk, _persistence, _aof, reason);
         foreach (var (name, value) in _settings.Parameters)
             ApplySetting(name, value);
         _server.Rewrite = new ConfigurationRewrite(AkkaKv.Node.Machine.Real.Disk, _settings, _engine).Rewrite;
 
         // In a cluster it is not known yet which keys belong to an import.
-        _startup.Begin(Self, _log, dropExpired: !_replication.IsReplica && _engine.Cluster is null, OnStartupLoaded);
+        _startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null);
         ShowLoading();
         StartCron();
     }
@@ -272,7 +279,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers
                 // Every turn begins with that.
                 break;
             case AwaitData:
-                _startup.Await(Sender);
+                var asker = Sender;
+                _startup.Await(failure => asker.Tell(failure is null ? Done.Instance : new Status.Failure(failure)));
                 break;
             case HasSuccessor:
                 Sender.Tell(!_isStopped && _replication.HasSuccessor);

@@ -12,7 +12,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Actors.Gateway;
 
 /// <summary>A client of a data node: executes its batches on the keyspace's turn, and sends the replies or holds them until they are safe.</summary>
-internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection
+internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
     /// <summary>A client that sends thousands of requests at once lets others in after so long.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);

@@ -60,9 +60,9 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
 
     private void OnBegin()
     {
-        var host = new ReplayHost();
+        var host = new ReplayHost(_machine.Clock);
         _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        _turn = new KeyspaceTurn(_engine, new CommitGate(), fence: null, _machine);
+        _turn = new KeyspaceTurn(_engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
         _turn.Begin();
         FillStore(_engine);
         _replicas = new AttachedReplicas(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Event;
 using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Node;
@@ -15,7 +16,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// This data node's part in the quorum of its shard: hosts a <see cref="QuorumStanding"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
 /// <see cref="IsOn"/> and <see cref="MayConfirm"/>.
 /// </summary>
-internal sealed class ShardQuorum
+internal sealed class ShardQuorum : IReplyQuorum
 {
     /// <summary>So long requests wait until a new master knows that it has everything.</summary>
     private const long PatienceMs = 5_000;

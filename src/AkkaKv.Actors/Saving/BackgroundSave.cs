@@ -1,7 +1,7 @@
-using System.Diagnostics;
-using Akka.Actor;
 using AkkaKv.Actors.DataNode;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Saving;
 
@@ -12,22 +12,25 @@ namespace AkkaKv.Actors.Saving;
 internal sealed class BackgroundSave : IKeyspaceWork
 {
     private readonly SnapshotDump _dump;
-    private readonly IActorRef _keyspace;
+    private readonly IClock _clock;
+    private readonly IMailbox _keyspace;
     private readonly RdbFileWriter _writer;
     private readonly Action<BackgroundSave, string?> _finished;
-    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private readonly long _startedAt;
     private bool _isAbandoned;
     private bool _isCleared;
 
+    /// <param name="machine">Gives the clock and the workers.</param>
     /// <param name="dump">The RDB.</param>
     /// <param name="file">Where it goes.</param>
-    /// <param name="keyspace">The keyspace actor.</param>
+    /// <param name="keyspace">The keyspace's mailbox.</param>
     /// <param name="changes">How many changes the data had had when the snapshot began.</param>
     /// <param name="finished">Called on the keyspace's turn at the end, with what went wrong or null.</param>
-    public BackgroundSave(SnapshotDump dump, RdbFile file, IActorRef keyspace, long changes, Action<BackgroundSave, string?> finished)
+    public BackgroundSave(Machine machine, SnapshotDump dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
-        _writer = new RdbFileWriter(AkkaKv.Node.Machine.Real.Workers, file, GoOn, error => keyspace.Tell(new Written(this, error), ActorRefs.NoSender));
+        (_clock, _startedAt) = (machine.Clock, machine.Clock.Nanoseconds);
+        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new Written(this, error)));
     }
 
     /// <summary>How many changes the data had had when the snapshot began.</summary>
@@ -37,7 +40,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     public bool IsCancelled { get; private set; }
 
     /// <summary>Since when it runs.</summary>
-    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
+    public TimeSpan Elapsed => _clock.Since(_startedAt);
 
     /// <summary>Keys written so far.</summary>
     public long KeyCount => _dump.KeyCount;
@@ -89,7 +92,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
             GoOn();
     }
 
-    private void GoOn() => _keyspace.Tell(this, ActorRefs.NoSender);
+    private void GoOn() => _keyspace.Post(this);
 
     private void Abandon()
     {

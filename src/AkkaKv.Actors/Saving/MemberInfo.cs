@@ -12,6 +12,9 @@ internal sealed class MemberInfo((string User, string Password) credentials, Tls
 {
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(3);
 
+    /// <summary>Calls back once, on any thread, with the text of the member's answer; empty if there is none.</summary>
+    public void Ask(string member, Action<string> answered) => AskAsync(member).ContinueWith(asked => answered(asked.Result), TaskScheduler.Default);
+
     /// <summary>The answer's text; empty if there is none.</summary>
     /// <param name="member"><c>host:port</c>.</param>
     public async Task<string> AskAsync(string member)

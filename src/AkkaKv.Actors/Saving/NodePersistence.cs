@@ -1,44 +1,40 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Saving;
 
 /// <summary>
-/// Saving of a node's data to its RDB file: by command, by save points, at the end. It belongs to the keyspace actor and runs on its turn.
+/// Saving of a node's data to its RDB file: by command, by save points, at the end. Used on the keyspace's turn.
 /// </summary>
 internal sealed class NodePersistence
 {
     /// <summary>As in Redis: after a save that failed the next one waits so long.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
+    private readonly SavingContext _context;
+    private readonly IClock _clock;
+    private readonly ILog _log;
     private readonly bool _checksum;
     private readonly PersistenceSettings _settings;
     private readonly string _nodeDirectory;
-    private readonly long _startedAtSeconds = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
     private string _directory;
     private string _fileName;
     private RdbFile _file;
     private RdbFile _backgroundFile;
-    private CommandEngine _engine = null!;
-    private IActorRef _keyspace = ActorRefs.Nobody;
-    private ILoggingAdapter _log = null!;
-    private Func<RdbReplicationFacts?> _replication = null!;
     private IReadOnlyList<SavePoint> _savePoints;
     private bool _compress;
     private bool _stopWritesOnError;
-    private BackgroundSave? _running;
     private bool _isScheduled;
     private bool _lastSaveOk = true;
     private long _lastSaveSeconds;
@@ -47,29 +43,21 @@ internal sealed class NodePersistence
     private long _lastDurationSeconds = -1;
     private long _saves;
 
-    public NodePersistence(PersistenceSettings settings, string directory)
+    public NodePersistence(SavingContext context, PersistenceSettings settings, string directory)
     {
+        (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
         Place(_nodeDirectory, settings.FileName);
         SavePoints.TryParse(settings.Save, out _savePoints);
         (_compress, _checksum, _stopWritesOnError) = (settings.Compress, settings.Checksum, settings.StopWritesOnError);
-        _lastSaveSeconds = _startedAtSeconds;
+        _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
     }
-
-    /// <summary>Whether the append-only file is being rewritten; then no background save begins.</summary>
-    public Func<bool> IsRewriting { get; set; } = () => false;
-
-    /// <summary>Whether the node counts in a quorum, which relies on the data that it has confirmed.</summary>
-    public bool HasQuorum { get; set; }
-
-    /// <summary>Whether a background save runs.</summary>
-    public bool IsSaving => _running is not null;
 
     /// <summary>The node's file.</summary>
     public RdbFile File => _file;
 
     /// <summary>All data files of the node.</summary>
-    public DataFiles Files => new(AkkaKv.Node.Machine.Real.Disk, _nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
+    public DataFiles Files => new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
 
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
@@ -81,7 +69,7 @@ internal sealed class NodePersistence
     public (long Keys, long Expired) Loaded { get; set; }
 
     /// <summary>What the access clocks of keys mean now.</summary>
-    public KeyUse KeyUse => _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000);
+    public KeyUse KeyUse => Engine.KeyUseAt(_context.UnixMs);
 
     /// <summary>Whether writes are to be refused because saving fails and the user wants to know.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
@@ -91,29 +79,31 @@ internal sealed class NodePersistence
     {
         LastSaveSeconds = _lastSaveSeconds,
         ChangesAtLastSave = _changesAtLastSave,
-        SaveInProgress = _running is not null,
+        SaveInProgress = Running is not null,
         LastSaveOk = _lastSaveOk,
         LastSaveDurationSeconds = _lastDurationSeconds,
-        CurrentSaveDurationSeconds = _running is { } running ? (long)running.Elapsed.TotalSeconds : -1,
-        CurrentSaveKeys = _running?.KeyCount ?? 0,
-        CurrentSaveKeysTotal = _running?.KeysTotal ?? 0,
+        CurrentSaveDurationSeconds = Running is { } running ? (long)running.Elapsed.TotalSeconds : -1,
+        CurrentSaveKeys = Running?.KeyCount ?? 0,
+        CurrentSaveKeysTotal = Running?.KeysTotal ?? 0,
         Saves = _saves,
         LoadedKeys = Loaded.Keys,
         ExpiredKeysAtLoad = Loaded.Expired,
     };
 
-    /// <summary>Connects it with the engine and the keyspace actor.</summary>
-    /// <param name="engine">The engine.</param>
-    /// <param name="keyspace">The keyspace actor.</param>
-    /// <param name="log">Where to say what happens.</param>
-    /// <param name="replication">Where in which replication history the data stand now; null if that means nothing.</param>
-    public void Attach(CommandEngine engine, IActorRef keyspace, ILoggingAdapter log, Func<RdbReplicationFacts?> replication) =>
-        (_engine, _keyspace, _log, _replication) = (engine, keyspace, log, replication);
+    private CommandEngine Engine => _context.Engine;
+
+    private bool IsRewriting => _context.Running.AofBase is not null;
+
+    private BackgroundSave? Running
+    {
+        get => _context.Running.Rdb;
+        set => _context.Running.Rdb = value;
+    }
 
     /// <summary>SAVE and BGSAVE.</summary>
     public SaveResult Save(SaveKind kind)
     {
-        if (_running is not null)
+        if (Running is not null)
             return SaveResult.Failed("ERR Background save already in progress");
         if (kind == SaveKind.Foreground)
             return SaveNow() is { } error ? SaveResult.Failed($"ERR saving failed: {error}") : SaveResult.Done;
@@ -123,7 +113,7 @@ internal sealed class NodePersistence
             return SaveResult.Scheduled;
         }
 
-        if (IsRewriting())
+        if (IsRewriting)
         {
             if (kind != SaveKind.BackgroundOrLater)
             {
@@ -150,7 +140,7 @@ internal sealed class NodePersistence
     {
         try
         {
-            if (Files.Keep(reason, DateTimeOffset.UtcNow, keepsAppending) is { } kept)
+            if (Files.Keep(reason, _clock.UtcNow, keepsAppending) is { } kept)
                 _log.Warning("The data files of this node are kept in {0}, because {1}. Delete that directory when it is no longer needed.", kept, reason);
             return null;
         }
@@ -167,7 +157,7 @@ internal sealed class NodePersistence
     {
         if (!IsReady)
             return null;
-        _running?.Cancel();
+        Running?.Cancel();
         if (!(save ?? _savePoints.Count > 0))
             return null;
         _log.Info("Saving the final RDB snapshot before exiting.");
@@ -177,62 +167,28 @@ internal sealed class NodePersistence
     /// <summary>DEBUG RELOAD: saves, and loads what was saved in the place of the data or beside them. Returns what went wrong, or null.</summary>
     public string? Reload(ReloadOptions options)
     {
-        if (_running is not null)
+        if (Running is not null)
             return "ERR Background save already in progress";
-        if (!options.Saves && HasQuorum)
+        if (!options.Saves && _context.Host.HasQuorum)
             return "ERR NOSAVE is not allowed in a shard with a quorum: the node would lose writes that it has confirmed";
         if (options.Saves && SaveNow(isInCommand: true) is { } error)
             return $"ERR saving failed: {error}";
-        using var load = new RdbFileLoad(_file, NewStore(), KeyUse, _checksum, dropExpired: false);
-        if (load.Load() is { } problem)
-            return $"ERR Error trying to load the RDB dump: {problem}";
-        if (!options.Flushes && !TryKeepData(load.Store, options.Merges))
-            return "ERR Error trying to load the RDB dump: a key of the file is there already, and MERGE was not given";
-        if (_engine.LoadFunctionLibraries(load.FunctionLibraries, keepsOthers: !options.Flushes, replaces: options.Merges) is { } wrong)
-            return $"ERR Error trying to load the RDB dump: {wrong}";
-        _engine.DataReplaced(_engine.Server.UnixTimeMicroseconds / 1000);
-        _engine.Store.AdoptDetached(load.Store).Dispose();
-        return null;
-    }
-
-    /// <summary>Gives what was loaded all keys that it does not have. False if it has one of them, and they are not to be merged.</summary>
-    private bool TryKeepData(Store loaded, bool merges)
-    {
-        for (var i = 0; i < loaded.DatabaseCount; i++)
-        {
-            var (source, target) = (_engine.Store[i], loaded[i]);
-            var state = (source, target, merges, Failed: false);
-            var cursor = 0ul;
-            do
-            {
-                cursor = source.Scan(cursor, ref state, static (ref (Database Source, Database Target, bool Merges, bool Failed) it, Entry entry) =>
-                {
-                    if (!it.Target.Find(entry.Key).Exists)
-                        it.Source.CopyTo(entry.Key, it.Target, entry.Key);
-                    else if (!it.Merges)
-                        it.Failed = true;
-                });
-            }
-            while (cursor != 0 && !state.Failed);
-            if (state.Failed)
-                return false;
-        }
-
-        return true;
+        using var load = new RdbFileLoad(_context.Machine, _file, NewStore(), KeyUse, _checksum, dropExpired: false);
+        return RdbReload.Run(load, Engine, options);
     }
 
     /// <summary>An empty store to load into: with the engine's limits, and keys that count as used now.</summary>
     public Store NewStore()
     {
-        var store = new Store(_engine.Store.DatabaseCount, _engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = _engine.Store.Grouping };
-        store.Limits.CopyFrom(_engine.Store.Limits);
+        var store = new Store(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
+        store.Limits.CopyFrom(Engine.Store.Limits);
         return store;
     }
 
     /// <summary>All data were removed: a save that runs would bring them back, and so would the file, where saving is configured.</summary>
     public void DataSetFlushed()
     {
-        _running?.Cancel();
+        Running?.Cancel();
         if (IsReady && _savePoints.Count > 0)
             SaveNow(isInCommand: true);
     }
@@ -240,7 +196,7 @@ internal sealed class NodePersistence
     /// <summary>To be called several times a second: saves when a save point or a client wants it.</summary>
     public void Cron()
     {
-        if (_running is not null || IsRewriting() || !IsReady || (!_lastSaveOk && Stopwatch.GetElapsedTime(_lastTryAt) < RetryDelay))
+        if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
             return;
         if (_isScheduled)
         {
@@ -248,8 +204,8 @@ internal sealed class NodePersistence
             return;
         }
 
-        var changes = _engine.Propagation.Changes - _changesAtLastSave;
-        var seconds = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - _lastSaveSeconds;
+        var changes = Engine.Propagation.Changes - _changesAtLastSave;
+        var seconds = _clock.UtcNow.ToUnixTimeSeconds() - _lastSaveSeconds;
         foreach (var point in _savePoints)
         {
             if (changes < point.Changes || changes == 0 || seconds <= point.Seconds)
@@ -276,10 +232,10 @@ internal sealed class NodePersistence
                 break;
             case "dir":
                 var directory = Path.GetFullPath(value, _directory);
-                if (!Directory.Exists(directory))
+                if (!_context.Machine.Disk.DirectoryExists(directory))
                     return "No such file or directory";
                 Place(directory, _fileName);
-                _engine.Settings.Held["dir"] = directory;
+                Engine.Settings.Held["dir"] = directory;
                 break;
             case "dbfilename":
                 Place(_directory, value);
@@ -294,31 +250,31 @@ internal sealed class NodePersistence
     private void Place(string directory, string fileName)
     {
         (_directory, _fileName) = (directory, fileName);
-        _file = new RdbFile(AkkaKv.Node.Machine.Real.Disk, directory, fileName, ".new");
-        _backgroundFile = new RdbFile(AkkaKv.Node.Machine.Real.Disk, directory, fileName, ".background.new");
+        _file = new RdbFile(_context.Machine.Disk, directory, fileName, ".new");
+        _backgroundFile = new RdbFile(_context.Machine.Disk, directory, fileName, ".background.new");
     }
 
     private bool Begin()
     {
-        _lastTryAt = Stopwatch.GetTimestamp();
-        if (_engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        _lastTryAt = _clock.Nanoseconds;
+        if (Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
             // They end by themselves; a client that wants a save gets it then.
             return false;
         }
 
         _isScheduled = false;
-        _running = new BackgroundSave(Dump(snapshot), _backgroundFile, _keyspace, _engine.Propagation.Changes, OnFinished);
+        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, _context.Keyspace, Engine.Propagation.Changes, OnFinished);
         _log.Info("Background saving started");
-        _running.Start();
+        Running.Start();
         return true;
     }
 
     private void OnFinished(BackgroundSave save, string? error)
     {
-        if (save != _running)
+        if (save != Running)
             return;
-        _running = null;
+        Running = null;
         _lastDurationSeconds = (long)save.Elapsed.TotalSeconds;
         if (error is null)
             Saved(save.Changes);
@@ -329,10 +285,10 @@ internal sealed class NodePersistence
     /// <summary>Saves while the keyspace waits; returns what went wrong, or null.</summary>
     private string? SaveNow(bool isInCommand = false)
     {
-        _lastTryAt = Stopwatch.GetTimestamp();
-        if (_engine.Store.TryBeginSnapshot() is not { } snapshot)
+        _lastTryAt = _clock.Nanoseconds;
+        if (Engine.Store.TryBeginSnapshot() is not { } snapshot)
             return "too many snapshots are being taken at this moment";
-        var changes = _engine.Propagation.Changes;
+        var changes = Engine.Propagation.Changes;
         try
         {
             using (snapshot)
@@ -342,7 +298,7 @@ internal sealed class NodePersistence
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Whoever asked is told; writes are refused only for what fails unseen, in the background.
+            // The client is told; writes are refused only for what fails unseen, in the background.
             _file.Discard();
             _log.Error("Saving to {0} failed: {1}", _file.FilePath, e.Message);
             return e.Message;
@@ -354,18 +310,18 @@ internal sealed class NodePersistence
     private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {
         var preamble = new RdbPreamble(
-            RdbPreamble.CompatibleVersion, _engine.Server.UnixTimeMicroseconds / 1_000_000, _engine.Store.UsedMemory,
-            isInCommand ? null : _replication())
+            RdbPreamble.CompatibleVersion, _context.UnixMs / 1000, Engine.Store.UsedMemory,
+            isInCommand ? null : _context.Host.GetHistory())
         {
-            FunctionLibraries = _engine.GetFunctionLibraries(),
+            FunctionLibraries = Engine.GetFunctionLibraries(),
         };
-        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers);
+        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
     }
 
     private void Saved(long changes)
     {
         _changesAtLastSave = changes;
-        _lastSaveSeconds = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
         _lastSaveOk = true;
         _saves++;
         _log.Info("DB saved on disk");

@@ -1,5 +1,6 @@
 using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Saving;
 
@@ -7,23 +8,24 @@ namespace AkkaKv.Actors.Saving;
 internal static class OverwrittenData
 {
     /// <summary>Keeps the files aside, with a new snapshot if no append-only file has the data. Returns what went wrong, or null.</summary>
+    /// <param name="disk">The node's disk.</param>
     /// <param name="persistence">The node's RDB file.</param>
     /// <param name="aof">Its append-only file.</param>
     /// <param name="reason">Why, as a clause for the log.</param>
-    public static string? Keep(NodePersistence persistence, NodeAof aof, string reason)
+    public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
     {
         if (aof.IsComplete && aof.Flush() is null)
             return persistence.KeepFilesAside(reason);
 
         var path = persistence.File.FilePath;
-        var hadSnapshot = File.Exists(path);
+        var hadSnapshot = disk.FileExists(path);
         if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.KeepFilesAside(reason)) is { } problem)
             return problem;
         try
         {
             // A node that saves no snapshots must not load this one at its next start.
             if (!hadSnapshot)
-                File.Delete(path);
+                disk.Delete(path);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,7 +1,9 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Keyspace;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.Saving;
@@ -13,21 +15,23 @@ internal sealed class RdbFileLoad : IDataLoad
 {
     private const int ChunkSize = 1024 * 1024;
 
+    private readonly IDisk _disk;
     private readonly string _path;
     private readonly StoreLoader _loader;
     private readonly RdbReader _reader;
-    private readonly long _startedAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private readonly long _startedAtMs;
     private long _loadedBytes;
     private long _totalBytes;
 
+    /// <param name="machine">The node's machine.</param>
     /// <param name="file">The file, which exists.</param>
     /// <param name="store">Where to, empty.</param>
     /// <param name="use">What becomes of what the file says about the use of keys.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
     /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the file's history: masters do it.</param>
-    public RdbFileLoad(RdbFile file, Store store, IKeyUse use, bool verifyChecksum, bool dropExpired)
+    public RdbFileLoad(Machine machine, RdbFile file, Store store, IKeyUse use, bool verifyChecksum, bool dropExpired)
     {
-        _path = file.FilePath;
+        (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
         Store = store;
         _loader = new StoreLoader(store, dropExpired ? _startedAtMs : null, use);
         _reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = verifyChecksum });
@@ -66,13 +70,13 @@ internal sealed class RdbFileLoad : IDataLoad
     {
         try
         {
-            using var handle = File.OpenHandle(_path, options: FileOptions.SequentialScan);
-            Interlocked.Exchange(ref _totalBytes, RandomAccess.GetLength(handle));
+            using var handle = _disk.Open(_path, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
+            Interlocked.Exchange(ref _totalBytes, handle.Length);
             var chunk = new byte[ChunkSize];
             for (long at = 0; ;)
             {
                 cancellation.ThrowIfCancellationRequested();
-                var length = RandomAccess.Read(handle, chunk, at);
+                var length = handle.Read(chunk, at);
                 if (length == 0)
                     break;
                 var used = _reader.Feed(chunk.AsSpan(0, length));

@@ -1,15 +1,11 @@
-using System.Diagnostics;
-using Akka;
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Actors.Saving.Aof;
-using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
 using AkkaKv.Keyspace;
-using AkkaKv.Protocol;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Saving;
@@ -19,55 +15,64 @@ namespace AkkaKv.Actors.Saving;
 /// follows its master. A file that cannot be loaded ends the start, unless <see cref="DamagedFiles"/> moves it aside. A node that is to stop does not load to the end first. Everything runs on the
 /// keyspace's turn, except the loading.
 /// </summary>
-internal sealed class StartupLoad(
-    NodePersistence persistence, NodeAof aof, NodeSettings settings, CommandEngine engine, ReplicationController replication)
+/// <param name="context">The node.</param>
+/// <param name="persistence">Its RDB file.</param>
+/// <param name="aof">Its append-only file.</param>
+/// <param name="settings">Its settings.</param>
+/// <param name="replication">Gets the history of the data.</param>
+/// <param name="ended">Called on the keyspace's turn when the data are there, or cannot be.</param>
+internal sealed class StartupLoad(SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
-    private readonly List<IActorRef> _awaiting = [];
+    private readonly IClock _clock = context.Machine.Clock;
+    private readonly IDisk _disk = context.Machine.Disk;
+    private readonly ILog _log = context.Log;
+    private readonly List<Action<Exception?>> _awaiting = [];
     private readonly CancellationTokenSource _abandoned = new();
     private IDataLoad? _load;
     private RdbFileLoad? _rdb;
     private TimeSpan _filesAge;
-    private object? _outcome;
-    private Action _ended = null!;
-    private ILoggingAdapter _log = null!;
+    private bool _hasEnded;
+    private Exception? _failure;
 
     /// <summary>The state of loading; null when nothing is being loaded.</summary>
     public LoadingFacts? Facts => _load?.Facts;
 
     /// <summary>Begins, or ends at once if there is no file.</summary>
-    /// <param name="keyspace">The keyspace actor.</param>
-    /// <param name="log">Where to say what happens.</param>
     /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the history of the file.</param>
-    /// <param name="ended">Called on the keyspace's turn when the data are there, or cannot be.</param>
-    public void Begin(IActorRef keyspace, ILoggingAdapter log, bool dropExpired, Action ended)
+    public void Begin(bool dropExpired)
     {
-        (_log, _ended) = (log, ended);
-        persistence.HasQuorum = replication.Quorum.IsOn;
         var isAofWanted = settings.Persistence.AppendOnly;
-        if (!isAofWanted && !File.Exists(persistence.File.FilePath))
+        if (!isAofWanted && !_disk.FileExists(persistence.File.FilePath))
         {
-            End(Done.Instance);
+            End(failure: null);
             return;
         }
 
         var store = persistence.NewStore();
-        var rdb = File.Exists(persistence.File.FilePath) ? new RdbFileLoad(persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired) : null;
+        var rdb = _disk.FileExists(persistence.File.FilePath) ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired) : null;
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
-        var start = Stopwatch.GetTimestamp();
+        var start = _clock.Nanoseconds;
         var load = _load;
-        var damaged = new DamagedFiles(persistence.Files, replication.Quorum.Report, new MemberInfo(replication.Credentials, replication.OutgoingTls), log);
-        DedicatedThread.Start("loader", () =>
+        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, new MemberInfo(replication.Credentials, replication.OutgoingTls), _log);
+        context.Machine.Workers.RunLong("loader", () =>
         {
             var error = LoadUnlessAbandoned(load);
-            var isDamaged = error is not null && load.IsDamaged;
-            if (isDamaged)
-                error = damaged.MoveAside(error!, _abandoned.Token);
-            if (isDamaged && error is null)
-                keyspace.Tell(new MovedAside(this, () => Begin(keyspace, log, dropExpired, ended)), ActorRefs.NoSender);
+            if (error is not null && load.IsDamaged)
+                damaged.MoveAside(error, OnDamageHandled, _abandoned.Token);
             else
-                keyspace.Tell(new Loaded(this, error, Stopwatch.GetElapsedTime(start)), ActorRefs.NoSender);
+                Report(error);
         });
+
+        void OnDamageHandled(string? error)
+        {
+            if (error is null)
+                context.Keyspace.Post(new MovedAside(this, dropExpired));
+            else
+                Report(error);
+        }
+
+        void Report(string? error) => context.Keyspace.Post(new Loaded(this, error, _clock.Since(start)));
     }
 
     /// <summary>DEBUG LOADAOF: everything that is in the append-only file takes the place of the data. Returns what is wrong, or null.</summary>
@@ -80,24 +85,24 @@ internal sealed class StartupLoad(
         if (aof.Flush() is { } problem)
             return $"ERR {problem}";
         using var load = LoadOfAof(persistence.NewStore(), rdb: null, isLive: true);
-        if ((load.Load() ?? engine.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
+        if ((load.Load() ?? context.Engine.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
         {
             _log.Error("Cannot load the append-only file: {0}", error);
             return "ERR Error trying to load the AOF files, check server logs";
         }
 
-        engine.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
-        engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.DataReplaced(context.UnixMs);
+        context.Engine.Store.AdoptDetached(load.Store).Dispose();
         return null;
     }
 
-    /// <summary>The actor is answered <see cref="Done"/> when the data are there, or <see cref="Status.Failure"/>.</summary>
-    public void Await(IActorRef asker)
+    /// <summary>Calls back on the keyspace's turn: with null when the data are there, or with why they cannot be.</summary>
+    public void Await(Action<Exception?> answer)
     {
-        if (_outcome is null)
-            _awaiting.Add(asker);
+        if (_hasEnded)
+            answer(_failure);
         else
-            asker.Tell(_outcome);
+            _awaiting.Add(answer);
     }
 
     /// <summary>The node is to stop: nobody wants the data any more. <see cref="Facts"/> says when the files are let go of.</summary>
@@ -123,7 +128,7 @@ internal sealed class StartupLoad(
         if (_abandoned.IsCancellationRequested)
         {
             _log.Info("The node stops: the data are not loaded to the end");
-            End(new Status.Failure(new OperationCanceledException("the node stops while it loads its data")));
+            End(new OperationCanceledException("the node stops while it loads its data"));
             return;
         }
 
@@ -131,16 +136,16 @@ internal sealed class StartupLoad(
         var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;
-        error ??= engine.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
+        error ??= context.Engine.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)
         {
             _log.Error("Cannot load the data: {0}", error);
-            End(new Status.Failure(new NodeStartException($"cannot load the data: {error}")));
+            End(new NodeStartException($"cannot load the data: {error}"));
             return;
         }
 
         persistence.Loaded = (load.KeyCount, load.ExpiredCount);
-        engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.Store.AdoptDetached(load.Store).Dispose();
         foreach (var module in load.SkippedModules)
             _log.Warning("The file holds data of the module {0}, which are passed over", module);
         if (load is AofLoad file)
@@ -149,7 +154,7 @@ internal sealed class StartupLoad(
             replication.Restore(keepsHistory ? history.Id : null, history.Offset, history.StreamDatabase);
         _log.Info("Done loading data, keys loaded: {0}, keys expired: {1}.", persistence.Loaded.Keys, persistence.Loaded.Expired);
         _log.Info("DB loaded from disk: {0:0.000} seconds", elapsed.TotalSeconds);
-        End(Done.Instance);
+        End(failure: null);
     }
 
     /// <summary>How long ago a data file was last written; zero if that is not known.</summary>
@@ -157,9 +162,9 @@ internal sealed class StartupLoad(
     {
         try
         {
-            var appendFiles = Directory.Exists(aof.Directory.DirectoryPath) ? Directory.GetFiles(aof.Directory.DirectoryPath) : [];
-            var times = appendFiles.Append(persistence.File.FilePath).Where(File.Exists).Select(File.GetLastWriteTimeUtc).ToList();
-            return times.Count == 0 ? TimeSpan.Zero : DateTime.UtcNow - times.Max();
+            var appendFiles = _disk.DirectoryExists(aof.Directory.DirectoryPath) ? _disk.ListFiles(aof.Directory.DirectoryPath) : [];
+            var times = appendFiles.Append(persistence.File.FilePath).Select(_disk.GetStatus).OfType<FileStatus>().Select(status => status.LastWriteUtc).ToList();
+            return times.Count == 0 ? TimeSpan.Zero : _clock.UtcNow.UtcDateTime - times.Max();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -169,33 +174,33 @@ internal sealed class StartupLoad(
     }
 
     /// <summary>The settings, with what CONFIG SET has changed of them.</summary>
-    private PersistenceSettings PersistenceNow => settings.Persistence with { LoadTruncated = engine.Settings.Held["aof-load-truncated"] == "yes" };
+    private PersistenceSettings PersistenceNow => settings.Persistence with { LoadTruncated = context.Engine.Settings.Held["aof-load-truncated"] == "yes" };
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
-        new(aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
+        new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
 
-    private void End(object outcome)
+    private void End(Exception? failure)
     {
-        _outcome = outcome;
-        if (outcome is Done)
+        (_hasEnded, _failure) = (true, failure);
+        if (failure is null)
         {
             persistence.IsReady = true;
             replication.Release();
         }
 
-        _ended();
-        foreach (var asker in _awaiting)
-            asker.Tell(outcome);
+        ended();
+        foreach (var answer in _awaiting)
+            answer(failure);
         _awaiting.Clear();
     }
 
-    private sealed class MovedAside(StartupLoad startup, Action beginAgain) : IKeyspaceWork
+    private sealed class MovedAside(StartupLoad startup, bool dropExpired) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)
         {
             startup._load!.Dispose();
             (startup._load, startup._rdb) = (null, null);
-            beginAgain();
+            startup.Begin(dropExpired);
         }
     }
 

@@ -214,7 +214,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         using (var file = AofFile.Create(disk, temporary))
         {
             file.Write(next.ToBytes());
-            file.Force();
+            file.Fsync();
         }
 
         DurableFiles.Replace(disk, temporary, ManifestPath);

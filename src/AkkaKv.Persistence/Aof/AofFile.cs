@@ -53,7 +53,7 @@ public sealed class AofFile : IAofFile
     }
 
     /// <inheritdoc/>
-    public void Force() => _file.Sync();
+    public void Fsync() => _file.Sync();
 
     /// <inheritdoc/>
     public void Truncate(long length)

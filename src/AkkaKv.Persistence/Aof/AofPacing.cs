@@ -6,15 +6,15 @@ public enum AofStep
     /// <summary>Write what waits.</summary>
     Write,
 
-    /// <summary>Make the disk take what is written.</summary>
-    Force,
+    /// <summary>Fsync what is written.</summary>
+    Fsync,
 
     /// <summary>Nothing before something comes or the time is over.</summary>
     Wait,
 }
 
 /// <summary>
-/// When the file is written and forced to the disk. A pure decision: the caller gives the time (monotonic milliseconds) and tells what it has done.
+/// When the file is written and fsynced. A pure decision: the caller gives the time (monotonic milliseconds) and tells what it has done.
 /// </summary>
 public sealed class AofPacing
 {
@@ -28,31 +28,31 @@ public sealed class AofPacing
     public const long RetryMs = 100;
 
     /// <summary>The second of <c>everysec</c>.</summary>
-    public const long ForceEveryMs = 1000;
+    public const long FsyncEveryMs = 1000;
 
     private long _writeFrom;
-    private long _forceFrom;
+    private long _fsyncFrom;
     private long _retryFrom;
 
     /// <summary>When the disk must have it.</summary>
     public FsyncPolicy Policy { get; set; }
 
-    /// <summary>Nothing is forced at present: a rewrite runs, and the settings say that it shall have the disk (<c>no-appendfsync-on-rewrite</c>).</summary>
-    public bool IsForcingSuspended { get; set; }
+    /// <summary>Nothing is fsynced at present: a rewrite runs, and the settings say that it shall have the disk (<c>no-appendfsync-on-rewrite</c>).</summary>
+    public bool IsFsyncSuspended { get; set; }
 
     /// <summary>Somebody waits until what comes is written: nothing is gathered.</summary>
     public bool IsAwaited { get; set; }
 
-    /// <summary>The disk is being made to take what was written before: that is done once at a time.</summary>
-    public bool IsForcing { get; set; }
+    /// <summary>An fsync runs in the background; only one runs at a time.</summary>
+    public bool IsFsyncing { get; set; }
 
     /// <summary>What to do now.</summary>
     /// <param name="nowMs">The time.</param>
     /// <param name="waitingBytes">Bytes that are not written yet.</param>
-    /// <param name="hasUnforced">Whether something is written that was not forced.</param>
+    /// <param name="hasUnsynced">Whether something is written that was not fsynced.</param>
     /// <param name="isUrgent">Everything shall be on the disk as soon as possible: an order waits, or somebody asks for it.</param>
     /// <param name="waitMs">With <see cref="AofStep.Wait"/>: how long at most; -1: until something comes.</param>
-    public AofStep Next(long nowMs, long waitingBytes, bool hasUnforced, bool isUrgent, out long waitMs)
+    public AofStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
     {
         waitMs = -1;
         if (nowMs < _retryFrom)
@@ -61,16 +61,16 @@ public sealed class AofPacing
             return AofStep.Wait;
         }
 
-        var forcesAtOnce = isUrgent || (Policy == FsyncPolicy.Always && !IsForcingSuspended);
-        if (waitingBytes > 0 && (forcesAtOnce || IsAwaited || waitingBytes >= GatherBytesMax || nowMs >= _writeFrom))
+        var fsyncsAtOnce = isUrgent || (Policy == FsyncPolicy.Always && !IsFsyncSuspended);
+        if (waitingBytes > 0 && (fsyncsAtOnce || IsAwaited || waitingBytes >= GatherBytesMax || nowMs >= _writeFrom))
             return AofStep.Write;
-        hasUnforced &= !IsForcing;
-        if (hasUnforced && (forcesAtOnce || (Policy == FsyncPolicy.EverySecond && !IsForcingSuspended && nowMs >= _forceFrom)))
-            return AofStep.Force;
+        hasUnsynced &= !IsFsyncing;
+        if (hasUnsynced && (fsyncsAtOnce || (Policy == FsyncPolicy.EverySecond && !IsFsyncSuspended && nowMs >= _fsyncFrom)))
+            return AofStep.Fsync;
         if (waitingBytes > 0)
             waitMs = _writeFrom - nowMs;
-        if (hasUnforced && Policy == FsyncPolicy.EverySecond && !IsForcingSuspended)
-            waitMs = waitMs < 0 ? _forceFrom - nowMs : Math.Min(waitMs, _forceFrom - nowMs);
+        if (hasUnsynced && Policy == FsyncPolicy.EverySecond && !IsFsyncSuspended)
+            waitMs = waitMs < 0 ? _fsyncFrom - nowMs : Math.Min(waitMs, _fsyncFrom - nowMs);
         return AofStep.Wait;
     }
 
@@ -82,12 +82,12 @@ public sealed class AofPacing
     }
 
     /// <summary>The disk has everything that is written.</summary>
-    public void Forced(long nowMs)
+    public void Fsynced(long nowMs)
     {
-        _forceFrom = nowMs + ForceEveryMs;
+        _fsyncFrom = nowMs + FsyncEveryMs;
         _retryFrom = 0;
     }
 
-    /// <summary>Writing or forcing has failed.</summary>
+    /// <summary>Writing or an fsync has failed.</summary>
     public void Failed(long nowMs) => _retryFrom = nowMs + RetryMs;
 }

@@ -15,7 +15,7 @@ public interface IAofFile : IDisposable
 
     /// <summary>When this returns, everything written survives a loss of power.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>
-    void Force();
+    void Fsync();
 
     /// <summary>Takes away what is behind <paramref name="length"/>.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>

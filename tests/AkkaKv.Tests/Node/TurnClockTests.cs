@@ -18,7 +18,7 @@ public sealed class TurnClockTests
     public void The_longest_turn_is_remembered_and_its_processor_time_while_latency_is_observed(int thresholdMs)
     {
         using var store = new Store(databaseCount: 1, hashSeed: 0x5EED);
-        var host = new ReplayHost();
+        var host = new ReplayHost(SystemClock.Instance);
         using var engine = new CommandEngine(store, new ServerSettings { LatencyMonitorThresholdMs = thresholdMs }, host, host, host, randomSeed: 1);
         var clock = new TurnClock(engine, SystemClock.Instance, SystemProcess.Instance);
         clock.Begin();

@@ -1,6 +1,8 @@
 using Akka.Actor;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Saving;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
@@ -44,7 +46,7 @@ public sealed class BackgroundSaveTests
 
                 var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true), SystemClock.Instance, SystemWorkers.Instance);
                 var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
-                new BackgroundSave(dump, file, Self, 0, (_, error) => Finished(error)).Start();
+                new BackgroundSave(Machine.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
             }
 
             void Finished(string? error)

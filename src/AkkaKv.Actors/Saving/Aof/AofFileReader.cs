@@ -6,16 +6,16 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// <summary>Looks ahead in a file of commands that is being replayed: for its real end, and for the checksum of a block.</summary>
 internal sealed class AofFileReader
 {
-    private readonly IDiskFile _handle;
+    private readonly IDiskFile _file;
     private readonly byte[] _chunk = new byte[64 * 1024];
 
-    /// <param name="handle">The file.</param>
+    /// <param name="file">The file.</param>
     /// <param name="from">Where its commands begin.</param>
     /// <param name="size">Its size.</param>
     /// <exception cref="IOException">The disk is broken.</exception>
-    public AofFileReader(IDiskFile handle, long from, long size)
+    public AofFileReader(IDiskFile file, long from, long size)
     {
-        _handle = handle;
+        _file = file;
         for (End = size; End > from;)
         {
             var start = Math.Max(from, End - _chunk.Length);
@@ -45,5 +45,5 @@ internal sealed class AofFileReader
     }
 
     private ReadOnlySpan<byte> Read(long offset, long lengthMax) =>
-        _chunk.AsSpan(0, _handle.Read(_chunk.AsSpan(0, (int)Math.Min(_chunk.Length, lengthMax)), offset));
+        _chunk.AsSpan(0, _file.Read(_chunk.AsSpan(0, (int)Math.Min(_chunk.Length, lengthMax)), offset));
 }

@@ -1,8 +1,8 @@
 using System.Text;
-using Akka.Event;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
@@ -16,6 +16,7 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// Loads the append-only file of a node, and opens it for what comes. Where there is none yet, the first base is written from the RDB file if there is one, else from no data: so turning
 /// <c>appendonly</c> on in the settings loses nothing. (Redis begins with no data then.)
 /// </summary>
+/// <param name="machine">The node's machine.</param>
 /// <param name="directory">The append-only file.</param>
 /// <param name="store">Where to, empty.</param>
 /// <param name="use">What the access clocks of keys mean.</param>
@@ -24,9 +25,9 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
 /// <param name="log">Where to say what happens.</param>
 internal sealed class AofLoad(
-    AofDirectory directory, Store store, IKeyUse use, PersistenceSettings settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILoggingAdapter log) : IDataLoad
+    Machine machine, AofDirectory directory, Store store, IKeyUse use, PersistenceSettings settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
 {
-    private readonly long _startedAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private readonly long _startedAtMs = machine.Clock.UnixMs();
     private readonly StoreLoader _loader = new(store, use: use);
     private long _loadedBytes;
     private long _totalBytes;
@@ -75,7 +76,7 @@ internal sealed class AofLoad(
     /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
     public bool IsSameBoot { get; init; }
 
-    /// <summary>After loading: the increment to go on with. Who takes it owns it.</summary>
+    /// <summary>After loading: the increment to go on with. <see cref="TakeIncrement"/> passes it on.</summary>
     public IAofFile? Increment { get; private set; }
 
     /// <inheritdoc/>
@@ -92,7 +93,7 @@ internal sealed class AofLoad(
 
             if (directory.Manifest.IsEmpty)
                 return LoadWithoutFiles(cancellation);
-            using (var replay = new AofReplay(store, replaySettings) { VerifiesChecksums = settings.Checksum, Progressed = bytes => Interlocked.Add(ref _loadedBytes, bytes) })
+            using (var replay = new AofReplay(machine.Clock, store, replaySettings) { VerifiesChecksums = settings.Checksum })
             {
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
@@ -139,7 +140,7 @@ internal sealed class AofLoad(
         return increment;
     }
 
-    private long LengthOf(AofFileInfo file) => new FileInfo(directory.PathOf(file.Name)).Length;
+    private long LengthOf(AofFileInfo file) => machine.Disk.GetLength(directory.PathOf(file.Name));
 
     private string? LoadWithoutFiles(CancellationToken cancellation)
     {
@@ -158,7 +159,7 @@ internal sealed class AofLoad(
             var file = directory.NextBase(RewriteKind.BaseOnly);
             try
             {
-                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use), AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers), cancellation);
+                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use), machine.Clock, machine.Workers), cancellation);
             }
             catch
             {
@@ -173,7 +174,7 @@ internal sealed class AofLoad(
 
     private void LoadFile(AofReplay replay, string path, bool isLast, CancellationToken cancellation)
     {
-        using var handle = AkkaKv.Node.Machine.Real.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var handle = machine.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var size = handle.Length;
         Span<byte> magic = stackalloc byte[8];
         var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
@@ -182,7 +183,7 @@ internal sealed class AofLoad(
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
             throw new AofFormatException("the base does not begin like an RDB file");
         var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
-        var end = replay.Run(handle, from, size, cancellation);
+        var end = replay.Run(handle, from, size, bytes => Interlocked.Add(ref _loadedBytes, bytes), cancellation);
         if (end == size)
             return;
         if (!isLast)

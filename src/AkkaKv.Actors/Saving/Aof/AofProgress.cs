@@ -1,31 +1,29 @@
-using Akka.Actor;
 using AkkaKv.Actors.DataNode;
+using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Saving.Aof;
 
-/// <summary>Tells the keyspace that the writer has made progress: one message, told again and again.</summary>
+/// <summary>Tells the keyspace that the writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
+/// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="look">What the keyspace does then.</param>
-internal sealed class AofProgress(Action look) : IKeyspaceWork
+internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork
 {
-    private int _isTold;
+    private int _isPosted;
 
-    /// <summary>The keyspace actor.</summary>
-    public IActorRef Keyspace { get; set; } = ActorRefs.Nobody;
-
-    /// <summary>Any thread: the keyspace shall look, unless it is going to anyway.</summary>
+    /// <summary>Posts the message, unless it is on its way already. Safe from any thread.</summary>
     public void Tell()
     {
-        if (Interlocked.Exchange(ref _isTold, 1) == 0)
-            Keyspace.Tell(this, ActorRefs.NoSender);
+        if (Interlocked.Exchange(ref _isPosted, 1) == 0)
+            keyspace.Post(this);
     }
 
-    /// <summary>It is told of another writer from now on.</summary>
-    public void Reset() => Volatile.Write(ref _isTold, 0);
+    /// <summary>Another writer begins.</summary>
+    public void Reset() => Volatile.Write(ref _isPosted, 0);
 
     /// <inheritdoc/>
     public void Execute(KeyspaceTurn turn)
     {
-        Interlocked.Exchange(ref _isTold, 0);
+        Interlocked.Exchange(ref _isPosted, 0);
         look();
     }
 }

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.Saving.Aof;
@@ -15,6 +17,7 @@ internal sealed class AofStream
 
     private readonly ReplicationBuffer _queue = new() { SizeMax = 1 };
     private readonly AofWriter _writer;
+    private readonly IClock _clock;
     private long _wokenAt;
     private long _annotatedSecond;
     private bool _isInsideCommand;
@@ -23,14 +26,15 @@ internal sealed class AofStream
     private int _doubtsAtSwitch;
     private int _doubtsSettled;
 
+    /// <param name="machine">Gives the clock and the workers.</param>
     /// <param name="file">Where it goes.</param>
     /// <param name="policy"><c>appendfsync</c>.</param>
     /// <param name="changed">Called on another thread when somebody waits and something was written, and when errors come or go.</param>
-    public AofStream(IAofFile file, FsyncPolicy policy, Action changed)
+    public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
         _queue.Start(0);
-        _writer = new AofWriter(_queue, file, policy, changed);
-        _writer.Start();
+        _writer = new AofWriter(machine, _queue, file, policy, changed);
+        _clock = machine.Clock;
     }
 
     /// <summary>The writer.</summary>
@@ -45,28 +49,28 @@ internal sealed class AofStream
     /// <summary>Memory of what waits, in bytes.</summary>
     public long MemoryUsage => _queue.MemoryUsage;
 
-    /// <summary>Up to where who wrote may be answered.</summary>
-    public long AnswerableOffset => IsAlways ? _writer.Forced : _writer.Written;
+    /// <summary>Up to where clients that wrote may be answered.</summary>
+    public long AnswerableOffset => IsAlways ? _writer.Fsynced : _writer.Written;
 
     /// <summary>Whether an fsync has failed over bytes that could not be written again. A later fsync says nothing about them; only a rewrite does.</summary>
     public bool IsDoubtful => _writer.Doubts != _doubtsSettled;
 
     /// <summary>Up to where the stream is known to survive a loss of power.</summary>
-    public long DurableOffset => _writer.Forced is var forced && !IsDoubtful ? forced : 0;
+    public long DurableOffset => _writer.Fsynced is var fsynced && !IsDoubtful ? fsynced : 0;
 
     /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
 
     /// <summary>Whether the disk must have what was written before anybody is answered.</summary>
-    public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsForcingSuspended: false };
+    public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
     /// <summary>Whether replies to writes have been waiting for long, because the disk is busy.</summary>
     public bool IsStalled =>
-        EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && Environment.TickCount64 - since > StallMs;
+        EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
 
     /// <summary>
-    /// Whether a reply must wait. Who wrote is answered when the system has the write: then the death of the process loses nothing. With <c>always</c> the disk must have it, and
-    /// who reads waits for that, too.
+    /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With <c>always</c> the disk must have it,
+    /// and readers wait for that, too.
     /// </summary>
     /// <param name="isAfterWrite">It belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;

@@ -1,5 +1,4 @@
-using AkkaKv.Actors.Gateway;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Saving.Aof;
 
@@ -7,7 +6,9 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// Replies that wait until what they are about is safe. The append-only file must have it: the system, so that the death of the process loses nothing, or with <c>always</c> the disk; and in a shard with a quorum
 /// a majority of the data nodes. Whatever waits at the same time shares one write, one fsync and one confirmation, while the keyspace goes on with other requests. Used on the keyspace's turn.
 /// </summary>
-internal sealed class CommitGate
+/// <param name="clock">Times the wait for a majority.</param>
+/// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
+internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 {
     /// <summary>What a client is told whose command was executed, when nobody knows whether that will last. No library repeats a command because of it.</summary>
     public const string UnknownOutcome = "UNKNOWNOUTCOME The command was executed, and it is not known whether a majority of the data nodes has it";
@@ -18,7 +19,7 @@ internal sealed class CommitGate
     public AofStream? Stream { get; private set; }
 
     /// <summary>The quorum of the shard.</summary>
-    public ShardQuorum? Quorum { get; set; }
+    public IReplyQuorum? Quorum => quorum;
 
     /// <summary>
     /// The file takes nothing, so this turn refuses the writes of clients. What goes to the stream nevertheless, as keys that have expired, nobody is told of: such replies do not wait.
@@ -31,9 +32,9 @@ internal sealed class CommitGate
     /// <summary>Whether nobody waits.</summary>
     public bool IsEmpty => _held.Count == 0;
 
-    private static long Now => Environment.TickCount64;
+    private long Now => clock.MonotonicMs;
 
-    /// <summary>Replies wait for this stream from now on. Who waits for the one before does so no longer.</summary>
+    /// <summary>Replies wait for this stream from now on. Those that waited for the previous one stop waiting for it.</summary>
     public void Use(AofStream? stream)
     {
         for (var count = _held.Count; count > 0; count--)
@@ -49,7 +50,7 @@ internal sealed class CommitGate
     /// <param name="connection">The connection, which is not held already.</param>
     /// <param name="isAfterWrite">Whether the output belongs to a request that wrote.</param>
     /// <param name="isAboutData">Whether the output may tell of data.</param>
-    public bool Holds(ClientConnection connection, bool isAfterWrite, bool isAboutData)
+    public bool Holds(IHeldConnection connection, bool isAfterWrite, bool isAboutData)
     {
         // The own file is one of those that a majority has.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
@@ -101,7 +102,7 @@ internal sealed class CommitGate
         }
     }
 
-    /// <summary>This node is a master no longer: who waits for the others learns that nobody knows.</summary>
+    /// <summary>This node is a master no longer: clients that wait for a majority learn that the outcome is unknown.</summary>
     public void GiveUpQuorum()
     {
         // What a majority has by now is known.
@@ -138,5 +139,5 @@ internal sealed class CommitGate
     /// <param name="InFile">What the file must have; 0: nothing.</param>
     /// <param name="Elsewhere">What a majority must have; 0: nothing.</param>
     /// <param name="Until">When the client is told that nobody knows.</param>
-    private readonly record struct Held(ClientConnection Connection, long InFile, long Elsewhere, long Until);
+    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until);
 }

@@ -17,19 +17,19 @@ internal sealed class FsyncedOffsets
     /// <summary>A turn ends.</summary>
     /// <param name="file">The end of the file's stream.</param>
     /// <param name="replication">The replication offset.</param>
-    /// <param name="forced">Up to where the disk has the file's stream.</param>
-    public void Note(long file, long replication, long forced)
+    /// <param name="fsynced">Up to where the disk has the file's stream.</param>
+    public void Note(long file, long replication, long fsynced)
     {
-        while (_pairs.TryPeek(out var first) && first.File <= forced)
+        while (_pairs.TryPeek(out var first) && first.File <= fsynced)
         {
             Reached = first.Replication;
             _pairs.Dequeue();
         }
 
-        if (_last.File <= forced && _pairs.Count == 0)
+        if (_last.File <= fsynced && _pairs.Count == 0)
             Reached = Math.Max(Reached, _last.Replication);
         _last = (file, replication);
-        if (file <= forced)
+        if (file <= fsynced)
             Reached = replication;
         else if (_pairs.Count < PairsMax)
             _pairs.Enqueue(_last);

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Saving.Aof;
@@ -9,20 +9,18 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// What an engine needs around it that replays a file: it is a replica, so that nothing expires or is evicted before the file says so, and has no clients, no replicas and no process to
 /// control.
 /// </summary>
-internal sealed class ReplayHost : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
+internal sealed class ReplayHost(IClock clock) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not while a file is loaded";
 
-    private static readonly long NanosecondsPerTick = Math.Max(1, 1_000_000_000 / Stopwatch.Frequency);
+    /// <inheritdoc/>
+    public long TimestampNanoseconds => clock.Nanoseconds;
 
     /// <inheritdoc/>
-    public long TimestampNanoseconds => Stopwatch.GetTimestamp() * NanosecondsPerTick;
+    public long UnixTimeMicroseconds => (clock.UtcNow.UtcTicks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
 
     /// <inheritdoc/>
-    public long UnixTimeMicroseconds => (DateTime.UtcNow.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
-
-    /// <inheritdoc/>
-    public ServerFacts Facts { get; } = new() { RunId = new string('0', 40), ProcessId = Environment.ProcessId, Port = 0, StartedAtMs = 0 };
+    public ServerFacts Facts { get; } = new() { RunId = new string('0', 40), ProcessId = 0, Port = 0, StartedAtMs = 0 };
 
     /// <inheritdoc/>
     public LoadingFacts? Loading => null;

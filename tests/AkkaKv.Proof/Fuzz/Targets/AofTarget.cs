@@ -4,6 +4,7 @@ using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
@@ -99,7 +100,7 @@ internal sealed class AofTarget : IFuzzTarget
         RandomAccess.SetLength(_file, 0);
         RandomAccess.Write(_file, input, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
-        using var replay = new AofReplay(store, new ServerSettings());
+        using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings());
         try
         {
             long end = replay.Run(_file, 0, input.Length);

@@ -3,8 +3,10 @@ using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
+using AkkaKv.Node;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
@@ -115,7 +117,7 @@ public sealed class AofDamageTests : IDisposable
     private (byte[] File, List<Loaded> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();
-        var stream = new AofStream(file, FsyncPolicy.No, () => { });
+        var stream = new AofStream(Machine.Real, file, FsyncPolicy.No, () => { });
         if (withPlaces)
             stream.Note(new AofPlace(History, 0, 0));
         List<Loaded> states = [Replay([])];
@@ -141,7 +143,7 @@ public sealed class AofDamageTests : IDisposable
         using var file = File.OpenHandle(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         RandomAccess.Write(file, bytes, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
-        using var replay = new AofReplay(store, new ServerSettings()) { VerifiesChecksums = verifies };
+        using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings()) { VerifiesChecksums = verifies };
         var end = replay.Run(file, 0, bytes.Length);
         return new Loaded(end, DataDigest.Of(store), replay.Place);
     }

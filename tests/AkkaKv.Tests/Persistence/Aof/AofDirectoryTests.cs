@@ -38,7 +38,7 @@ public sealed class AofDirectoryTests : IDisposable
         var before = _directory.Manifest;
         _faults.Enqueue(fault);
         Assert.Throws<IOException>(() => _directory.BeginIncrement(before.Increments[^1]));
-        AssertInForce(before);
+        AssertInFsync(before);
         _directory.BeginIncrement(before.Increments[^1]).Dispose();
         Assert.Equal(2, Restarted().Increments.Count);
     }
@@ -56,7 +56,7 @@ public sealed class AofDirectoryTests : IDisposable
             _faults.Enqueue(Fault.None);
         _faults.Enqueue(fault);
         Assert.Throws<IOException>(() => Write((RewriteKind)kind));
-        AssertInForce(before);
+        AssertInFsync(before);
         Write((RewriteKind)kind);
         Assert.Equal(2, Restarted().Base!.Sequence);
         Assert.Equal(Named, Files);
@@ -109,7 +109,7 @@ public sealed class AofDirectoryTests : IDisposable
         return next.Manifest;
     }
 
-    private void AssertInForce(AofManifest expected)
+    private void AssertInFsync(AofManifest expected)
     {
         Assert.Equal(expected.Loaded, _directory.Manifest.Loaded);
         Assert.Equal(expected.Loaded, Restarted().Loaded);

@@ -2,61 +2,61 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>When the file is written and forced, and when it is rewritten by itself.</summary>
+/// <summary>When the file is written and fsynced, and when it is rewritten by itself.</summary>
 public sealed class AofPacingTests
 {
     [Fact]
-    public void Always_writes_and_forces_at_once()
+    public void Always_writes_and_fsyncs_at_once()
     {
         var pacing = new AofPacing { Policy = FsyncPolicy.Always };
-        Assert.Equal(AofStep.Write, pacing.Next(1000, 10, hasUnforced: false, isUrgent: false, out _));
+        Assert.Equal(AofStep.Write, pacing.Next(1000, 10, hasUnsynced: false, isUrgent: false, out _));
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Force, pacing.Next(1000, 0, hasUnforced: true, isUrgent: false, out _));
-        pacing.Forced(1001);
-        Assert.Equal(AofStep.Wait, pacing.Next(1001, 0, hasUnforced: false, isUrgent: false, out var wait));
+        Assert.Equal(AofStep.Fsync, pacing.Next(1000, 0, hasUnsynced: true, isUrgent: false, out _));
+        pacing.Fsynced(1001);
+        Assert.Equal(AofStep.Wait, pacing.Next(1001, 0, hasUnsynced: false, isUrgent: false, out var wait));
         Assert.Equal(-1, wait);
     }
 
     [Fact]
-    public void Everysec_gathers_a_little_and_forces_once_a_second()
+    public void Everysec_gathers_a_little_and_fsyncs_once_a_second()
     {
         var pacing = new AofPacing();
         Assert.Equal(AofStep.Write, pacing.Next(1000, 10, false, false, out _));
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Force, pacing.Next(1000, 0, true, false, out _));
-        pacing.Forced(1000);
+        Assert.Equal(AofStep.Fsync, pacing.Next(1000, 0, true, false, out _));
+        pacing.Fsynced(1000);
         Assert.Equal(AofStep.Wait, pacing.Next(1001, 10, false, false, out var gather));
         Assert.Equal(AofPacing.GatherMs - 1, gather);
         Assert.Equal(AofStep.Write, pacing.Next(1001, AofPacing.GatherBytesMax, false, false, out _));
         Assert.Equal(AofStep.Write, pacing.Next(1005, 10, false, false, out _));
         pacing.Wrote(1005);
-        Assert.Equal(AofStep.Wait, pacing.Next(1006, 0, true, false, out var force));
-        Assert.Equal(994, force);
-        Assert.Equal(AofStep.Force, pacing.Next(1006, 0, true, isUrgent: true, out _));
-        Assert.Equal(AofStep.Force, pacing.Next(2000, 0, true, false, out _));
+        Assert.Equal(AofStep.Wait, pacing.Next(1006, 0, true, false, out var fsync));
+        Assert.Equal(994, fsync);
+        Assert.Equal(AofStep.Fsync, pacing.Next(1006, 0, true, isUrgent: true, out _));
+        Assert.Equal(AofStep.Fsync, pacing.Next(2000, 0, true, false, out _));
     }
 
     [Fact]
-    public void What_somebody_waits_for_is_written_at_once_also_while_the_disk_is_forced()
+    public void What_somebody_waits_for_is_written_at_once_also_while_the_disk_is_fsynced()
     {
-        var pacing = new AofPacing { IsAwaited = true, IsForcing = true };
+        var pacing = new AofPacing { IsAwaited = true, IsFsyncing = true };
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Write, pacing.Next(1001, 10, hasUnforced: true, isUrgent: false, out _));
-        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, hasUnforced: true, isUrgent: true, out var wait));
+        Assert.Equal(AofStep.Write, pacing.Next(1001, 10, hasUnsynced: true, isUrgent: false, out _));
+        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, hasUnsynced: true, isUrgent: true, out var wait));
         Assert.Equal(-1, wait);
     }
 
     [Fact]
-    public void Nothing_is_forced_with_no_or_while_a_rewrite_has_the_disk()
+    public void Nothing_is_fsynced_with_no_or_while_a_rewrite_has_the_disk()
     {
         var pacing = new AofPacing { Policy = FsyncPolicy.No };
         Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out var wait));
         Assert.Equal(-1, wait);
-        pacing = new AofPacing { IsForcingSuspended = true };
+        pacing = new AofPacing { IsFsyncSuspended = true };
         Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out _));
         pacing.Policy = FsyncPolicy.Always;
         Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out _));
-        Assert.Equal(AofStep.Force, pacing.Next(5000, 0, true, isUrgent: true, out _));
+        Assert.Equal(AofStep.Fsync, pacing.Next(5000, 0, true, isUrgent: true, out _));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using AkkaKv.Actors.Saving.Aof;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
@@ -17,7 +18,7 @@ public sealed class AofStreamTests
         var stream = Open(FsyncPolicy.Always);
         Assert.False(stream.HoldsReplies(isAfterWrite: true));
         Write(stream, "one");
-        Until(() => stream.Writer.Forced == 3);
+        Until(() => stream.Writer.Fsynced == 3);
         Assert.False(stream.HoldsReplies(isAfterWrite: false));
         Assert.Equal("one", Commands(_file.OnDisk));
         stream.End();
@@ -47,16 +48,16 @@ public sealed class AofStreamTests
     public void Writing_goes_on_while_the_disk_is_made_to_take_what_was_written()
     {
         var stream = Open(FsyncPolicy.EverySecond);
-        _file.CanForce.Reset();
+        _file.CanFsync.Reset();
         Write(stream, "one");
         Until(() => stream.Writer is { IsAtDisk: true, BusySinceMs: 0 });
         Write(stream, "two");
         stream.Writer.TryWriteHere();
         stream.Writer.Await();
         Until(() => stream.Writer.Written == 6);
-        Assert.Equal(0, stream.Writer.Forced);
-        _file.CanForce.Set();
-        Until(() => stream.Writer.Forced == 6);
+        Assert.Equal(0, stream.Writer.Fsynced);
+        _file.CanFsync.Set();
+        Until(() => stream.Writer.Fsynced == 6);
         Assert.Equal("onetwo", Commands(_file.OnDisk));
         stream.End();
         Until(() => _file.IsDisposed);
@@ -86,7 +87,7 @@ public sealed class AofStreamTests
         Assert.True(Volatile.Read(ref _told) > 0);
         Assert.Equal("No space left on device", stream.Writer.Flush(6, TimeSpan.FromSeconds(10)));
         _file.WriteFailure = null;
-        Until(() => stream.Writer is { Error: null, Forced: 6 });
+        Until(() => stream.Writer is { Error: null, Fsynced: 6 });
         Assert.Equal("onetwo", Commands(_file.OnDisk));
         stream.End();
     }
@@ -96,13 +97,13 @@ public sealed class AofStreamTests
     {
         var stream = Open(FsyncPolicy.Always);
         Write(stream, "one");
-        Until(() => stream.Writer.Forced == 3);
-        _file.ForceFailure = "Input/output error";
+        Until(() => stream.Writer.Fsynced == 3);
+        _file.FsyncFailure = "Input/output error";
         Write(stream, "two");
         Until(() => stream.Writer.Error == "Input/output error");
-        Assert.Equal(3, stream.Writer.Forced);
-        _file.ForceFailure = null;
-        Until(() => stream.Writer is { Error: null, Forced: 6 });
+        Assert.Equal(3, stream.Writer.Fsynced);
+        _file.FsyncFailure = null;
+        Until(() => stream.Writer is { Error: null, Fsynced: 6 });
         Assert.Equal("onetwo", Commands(_file.OnDisk));
         Assert.False(stream.IsDoubtful);
         stream.End();
@@ -112,21 +113,21 @@ public sealed class AofStreamTests
     public void Where_it_cannot_be_written_again_the_file_is_doubtful()
     {
         var stream = Open(FsyncPolicy.EverySecond);
-        _file.ForceFailure = "Input/output error";
+        _file.FsyncFailure = "Input/output error";
         Write(stream, "one");
         Until(() => stream is { Writer.Error: not null, IsDoubtful: true });
-        _file.ForceFailure = null;
-        Until(() => stream.Writer is { Error: null, Forced: 3 });
+        _file.FsyncFailure = null;
+        Until(() => stream.Writer is { Error: null, Fsynced: 3 });
         Assert.Equal(0, stream.DurableOffset);
 
         var next = new FailingFile();
         stream.SwitchTo(() => next, _ => { });
         stream.Rewritten();
         Assert.Equal(3, stream.DurableOffset);
-        next.ForceFailure = "Input/output error";
+        next.FsyncFailure = "Input/output error";
         Write(stream, "two");
         Until(() => stream.IsDoubtful);
-        next.ForceFailure = null;
+        next.FsyncFailure = null;
         stream.End();
     }
 
@@ -134,12 +135,12 @@ public sealed class AofStreamTests
     public void A_write_that_succeeds_does_not_end_the_error_of_a_failing_fsync()
     {
         var stream = Open(FsyncPolicy.Always);
-        _file.ForceFailure = "Input/output error";
+        _file.FsyncFailure = "Input/output error";
         Write(stream, "one");
-        Until(() => _file.FailedForces >= 3);
+        Until(() => _file.FailedFsyncs >= 3);
         Assert.Equal(1, Volatile.Read(ref _told));
-        _file.ForceFailure = null;
-        Until(() => stream.Writer is { Error: null, Forced: 3 });
+        _file.FsyncFailure = null;
+        Until(() => stream.Writer is { Error: null, Fsynced: 3 });
         stream.End();
     }
 
@@ -147,14 +148,14 @@ public sealed class AofStreamTests
     public void What_a_failed_fsync_has_lost_is_written_again_even_if_the_file_cannot_be_cut_at_first()
     {
         var stream = Open(FsyncPolicy.Always);
-        (_file.ForceFailure, _file.TruncateFailure) = ("Input/output error", "Read-only file system");
+        (_file.FsyncFailure, _file.TruncateFailure) = ("Input/output error", "Read-only file system");
         Write(stream, "one");
         Until(() => stream.Writer.Error is not null);
-        _file.ForceFailure = null;
+        _file.FsyncFailure = null;
         Until(() => stream.Writer.Error == "Read-only file system");
-        Assert.Equal(0, stream.Writer.Forced);
+        Assert.Equal(0, stream.Writer.Fsynced);
         _file.TruncateFailure = null;
-        Until(() => stream.Writer.Forced == 3);
+        Until(() => stream.Writer.Fsynced == 3);
         Assert.Equal("one", Commands(_file.OnDisk));
         stream.End();
     }
@@ -168,7 +169,7 @@ public sealed class AofStreamTests
         Write(stream, command);
         Until(() => stream.Writer.Error is not null && _file.Length == 0);
         _file.Capacity = int.MaxValue;
-        Until(() => stream.Writer.Forced == command.Length);
+        Until(() => stream.Writer.Fsynced == command.Length);
         Assert.Equal(command, Commands(_file.OnDisk));
         stream.End();
     }
@@ -268,7 +269,7 @@ public sealed class AofStreamTests
         return text.ToString();
     }
 
-    private AofStream Open(FsyncPolicy policy) => new(_file, policy, () => Interlocked.Increment(ref _told));
+    private AofStream Open(FsyncPolicy policy) => new(Machine.Real, _file, policy, () => Interlocked.Increment(ref _told));
 
     private static void Write(AofStream stream, string text)
     {

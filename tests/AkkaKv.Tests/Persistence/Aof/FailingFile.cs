@@ -3,21 +3,21 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>A file in memory whose disk the test breaks. What was not forced is what a loss of power takes.</summary>
+/// <summary>A file in memory whose disk the test breaks. What was not fsynced is what a loss of power takes.</summary>
 internal sealed class FailingFile : IAofFile
 {
     private readonly Lock _gate = new();
     private readonly List<byte> _bytes = [];
-    private int _forcedLength;
+    private int _fsyncedLength;
 
     /// <summary>What writes fail with; null: they succeed.</summary>
     public string? WriteFailure { get; set; }
 
-    /// <summary>What forcing fails with; null: it succeeds. What was to be forced is lost then, as on a real disk.</summary>
-    public string? ForceFailure { get; set; }
+    /// <summary>What an fsync fails with; null: it succeeds. What was to be fsynced is lost then, as on a real disk.</summary>
+    public string? FsyncFailure { get; set; }
 
-    /// <summary>While it is not set the disk is busy being forced.</summary>
-    public ManualResetEventSlim CanForce { get; } = new(initialState: true);
+    /// <summary>While it is not set the disk is busy being fsynced.</summary>
+    public ManualResetEventSlim CanFsync { get; } = new(initialState: true);
 
     /// <summary>What cutting the file fails with; null: it succeeds.</summary>
     public string? TruncateFailure { get; set; }
@@ -25,9 +25,9 @@ internal sealed class FailingFile : IAofFile
     /// <summary>A write beyond this length fails.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
-    public int Forces { get; private set; }
+    public int Fsyncs { get; private set; }
 
-    public int FailedForces { get; private set; }
+    public int FailedFsyncs { get; private set; }
 
     public bool IsDisposed { get; private set; }
 
@@ -58,7 +58,7 @@ internal sealed class FailingFile : IAofFile
         get
         {
             lock (_gate)
-                return [.. _bytes.Take(_forcedLength)];
+                return [.. _bytes.Take(_fsyncedLength)];
         }
     }
 
@@ -72,21 +72,21 @@ internal sealed class FailingFile : IAofFile
             _bytes.AddRange(bytes);
     }
 
-    public void Force()
+    public void Fsync()
     {
-        CanForce.Wait();
+        CanFsync.Wait();
         lock (_gate)
         {
-            if (ForceFailure is { } failure)
+            if (FsyncFailure is { } failure)
             {
-                for (var at = _forcedLength; at < _bytes.Count; at++)
+                for (var at = _fsyncedLength; at < _bytes.Count; at++)
                     _bytes[at] = 0;
-                FailedForces++;
+                FailedFsyncs++;
                 throw new IOException(failure);
             }
 
-            Forces++;
-            _forcedLength = _bytes.Count;
+            Fsyncs++;
+            _fsyncedLength = _bytes.Count;
         }
     }
 

@@ -9,7 +9,7 @@ public sealed class FsyncedOffsetsTests
     {
         var offsets = new FsyncedOffsets();
         var random = new Random(5);
-        long file = 0, replication = 0, forced = 0;
+        long file = 0, replication = 0, fsynced = 0;
         List<(long File, long Replication)> turns = [(0, 0)];
         for (var turn = 0; turn < 5000; turn++)
         {
@@ -18,9 +18,9 @@ public sealed class FsyncedOffsetsTests
             replication += written + random.Next(2);
             turns.Add((file, replication));
             if (random.Next(20) == 0)
-                forced = random.NextInt64(forced, file + 1);
-            offsets.Note(file, replication, forced);
-            Assert.True(offsets.Reached <= turns.Last(pair => pair.File <= forced).Replication);
+                fsynced = random.NextInt64(fsynced, file + 1);
+            offsets.Note(file, replication, fsynced);
+            Assert.True(offsets.Reached <= turns.Last(pair => pair.File <= fsynced).Replication);
         }
 
         offsets.Note(file, replication, file);
