@@ -141,7 +141,7 @@ public sealed class RenamedCommandTests : IDisposable
             File.WriteAllBytes(path, file.ToArray());
             using var store = new Store(16, hashSeed: 0x5EED);
             using (var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings { Commands = Read(out _, Renames) }))
-            using (var handle = File.OpenHandle(path))
+            using (var handle = SystemDisk.Instance.OpenRead(path))
             {
                 Assert.Equal(file.Length, replay.Run(handle, 0, file.Length));
                 Assert.Equal(0, replay.FailedCount);

@@ -5,7 +5,6 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
-using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
@@ -16,8 +15,8 @@ internal sealed class AofTarget : IFuzzTarget
 {
     public const string TargetName = "aof";
 
-    private readonly SafeFileHandle _file =
-        File.OpenHandle(Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-aof-{Environment.ProcessId}"), FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose);
+    private readonly IDiskFile _file =
+        SystemDisk.Instance.Open(Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-aof-{Environment.ProcessId}"), FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose);
 
     /// <inheritdoc/>
     public string Name => TargetName;
@@ -97,8 +96,8 @@ internal sealed class AofTarget : IFuzzTarget
     /// <summary>Up to where the file is whole, and how many keys it gives; null if it is refused.</summary>
     private (long End, long Keys)? Replay(ReadOnlySpan<byte> input)
     {
-        RandomAccess.SetLength(_file, 0);
-        RandomAccess.Write(_file, input, 0);
+        _file.SetLength(0);
+        _file.Write(input, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings());
         try

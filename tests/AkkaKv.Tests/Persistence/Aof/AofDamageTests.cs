@@ -140,8 +140,8 @@ public sealed class AofDamageTests : IDisposable
 
     private Loaded Replay(byte[] bytes, bool verifies = true)
     {
-        using var file = File.OpenHandle(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
-        RandomAccess.Write(file, bytes, 0);
+        using var file = SystemDisk.Instance.Open(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
+        file.Write(bytes, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings()) { VerifiesChecksums = verifies };
         var end = replay.Run(file, 0, bytes.Length);
