@@ -158,7 +158,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
         _replication.KeepAside = reason => OverwrittenData.Keep(_machine.Disk, _persistence, _aof, reason);
         foreach (var (name, value) in _settings.Parameters)
             ApplySetting(name, value);
-        _server.Rewrite = new ConfigurationRewrite(AkkaKv.Node.Machine.Real.Disk, _settings, _engine).Rewrite;
+        _server.Rewrite = new ConfigurationRewrite(_machine.Disk, _settings, _engine).Rewrite;
 
         // In a cluster it is not known yet which keys belong to an import.
         _startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null);

@@ -249,7 +249,7 @@ internal sealed class ServerControl(
     {
         try
         {
-            DurableFiles.Rewrite(AkkaKv.Node.Machine.Real.Disk, path, Encoding.Latin1.GetBytes(text));
+            DurableFiles.Rewrite(machine.Disk, path, Encoding.Latin1.GetBytes(text));
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
