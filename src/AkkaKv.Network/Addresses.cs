@@ -27,6 +27,11 @@ public static class Addresses
                 var addresses = await resolve(a).ConfigureAwait(false);
                 return addresses.Intersect(await resolve(b).ConfigureAwait(false)).Any();
             }
+            catch (ArgumentException)
+            {
+                // No name server can resolve it, such as a name that is too long, or 0.0.0.0.
+                return false;
+            }
             catch (SocketException)
             {
                 if (Stopwatch.GetElapsedTime(started) >= patience)

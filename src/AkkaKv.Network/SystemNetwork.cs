@@ -93,7 +93,7 @@ public sealed class SystemNetwork : INetwork
             var found = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
             return found.Length > 0 && found.All(own.Contains);
         }
-        catch (Exception e) when (e is SocketException or NetworkInformationException)
+        catch (Exception e) when (e is SocketException or NetworkInformationException or ArgumentException)
         {
             return false;
         }
