@@ -1,0 +1,131 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Disks;
+
+/// <summary>A file's bytes, twice: in the page cache, which processes see, and on the device, which survives a power cut.</summary>
+internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) : Inode
+{
+    public const int SectorLength = 512;
+
+    private const int None = int.MaxValue;
+
+    private readonly List<byte> _cached = [];
+    private readonly List<byte> _durable = [];
+    private readonly SortedSet<int> _dirtySectors = [];
+    private int _firstDirtyByte = None;
+
+    /// <summary>The shortest length that the file was cut to since the last sync.</summary>
+    private int _cutAt = None;
+
+    private enum Loss
+    {
+        Everything,
+        Nothing,
+        Tail,
+        TailButNotLength,
+        SomeSectors,
+    }
+
+    public UnixFileMode Permissions => permissions;
+
+    public DateTime LastWriteUtc { get; set; } = createdUtc;
+
+    public int Length => _cached.Count;
+
+    public ReadOnlySpan<byte> Bytes => CollectionsMarshal.AsSpan(_cached);
+
+    public void Write(ReadOnlySpan<byte> bytes, int offset)
+    {
+        if (bytes.IsEmpty)
+            return;
+        var end = offset + bytes.Length;
+        Resize(_cached, Math.Max(Length, end));
+        bytes.CopyTo(CollectionsMarshal.AsSpan(_cached)[offset..]);
+        _firstDirtyByte = Math.Min(_firstDirtyByte, offset);
+        for (var sector = offset / SectorLength; sector * SectorLength < end; sector++)
+            _dirtySectors.Add(sector);
+    }
+
+    public void SetLength(int length)
+    {
+        if (length < Length)
+            _cutAt = Math.Min(_cutAt, length);
+        Resize(_cached, length);
+    }
+
+    public void Sync()
+    {
+        WriteBack(_dirtySectors, end: Length, Length);
+        MarkClean();
+        _cutAt = None;
+    }
+
+    /// <summary>What Linux does when fsync fails: the pages stay readable, but no later fsync writes them.</summary>
+    public void MarkClean()
+    {
+        _dirtySectors.Clear();
+        _firstDirtyByte = None;
+    }
+
+    /// <summary>Lets some of the unsynced changes reach the device, and drops the cache.</summary>
+    public void CutPower(SimulationRandom random)
+    {
+        if (_dirtySectors.Count > 0 || _cutAt != None || _durable.Count != Length)
+            WriteBackPartly(random);
+        _cached.Clear();
+        _cached.AddRange(_durable);
+        MarkClean();
+        _cutAt = None;
+    }
+
+    public void FlipBit(int offset, int bit)
+    {
+        _cached[offset] ^= (byte)(1 << bit);
+        if (offset < _durable.Count)
+            _durable[offset] ^= (byte)(1 << bit);
+    }
+
+    private static void Resize(List<byte> bytes, int length)
+    {
+        var before = bytes.Count;
+        CollectionsMarshal.SetCount(bytes, length);
+        if (length > before)
+            CollectionsMarshal.AsSpan(bytes)[before..].Clear();
+    }
+
+    private void WriteBackPartly(SimulationRandom random)
+    {
+        var tornAt = (int)random.Between(Math.Min(_firstDirtyByte, Length), Length);
+        switch (random.Pick(Enum.GetValues<Loss>()))
+        {
+            case Loss.Nothing:
+                WriteBack(_dirtySectors, end: Length, Length);
+                break;
+            case Loss.Tail:
+                WriteBack(_dirtySectors, tornAt, Math.Max(tornAt, Math.Min(_cutAt, _durable.Count)));
+                break;
+            case Loss.TailButNotLength:
+                WriteBack(_dirtySectors, tornAt, Length);
+                break;
+            case Loss.SomeSectors:
+                WriteBack(_dirtySectors.Where(_ => random.Chance(0.5)), end: Length, Length);
+                break;
+            case Loss.Everything:
+                break;
+        }
+    }
+
+    /// <summary>Gives the file on the device a length, and the bytes of some sectors as far as they lie before <paramref name="end"/>.</summary>
+    private void WriteBack(IEnumerable<int> sectors, int end, int length)
+    {
+        Resize(_durable, Math.Min(_cutAt, _durable.Count));
+        Resize(_durable, length);
+        foreach (var sector in sectors)
+        {
+            var start = sector * SectorLength;
+            if (start < end)
+                Bytes[start..Math.Min(start + SectorLength, end)].CopyTo(CollectionsMarshal.AsSpan(_durable)[start..]);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Simulation.Disks;
+
+/// <summary>A file that a process has open on a <see cref="SimulatedDisk"/>.</summary>
+internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode inode, string path, FileAccess access, FileShare share, FileOptions options) : IDiskFile
+{
+    private bool _isClosed;
+
+    public FileInode Inode => inode;
+
+    public FileShare Share => share;
+
+    public long Length
+    {
+        get
+        {
+            Require(access);
+            return inode.Length;
+        }
+    }
+
+    public int Read(Span<byte> buffer, long offset)
+    {
+        Require(FileAccess.Read);
+        var rest = inode.Bytes[(int)Math.Min(offset, inode.Length)..];
+        var count = Math.Min(rest.Length, buffer.Length);
+        rest[..count].CopyTo(buffer);
+        return count;
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes, long offset)
+    {
+        Require(FileAccess.Write);
+        if (bytes.IsEmpty)
+            return;
+        var fitting = disk.Capacity is { } capacity ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length) : bytes.Length;
+        var isBroken = disk.Fails(disk.FailWrites);
+        inode.Write(bytes[..(isBroken ? Math.Min(fitting, disk.PartOf(bytes.Length)) : fitting)], checked((int)offset));
+        inode.LastWriteUtc = disk.UtcNow;
+        if (isBroken)
+            throw DiskErrors.Broken(path);
+        if (fitting < bytes.Length)
+            throw DiskErrors.Full(path);
+        disk.CountOperation();
+    }
+
+    public void SetLength(long length)
+    {
+        Require(FileAccess.Write);
+        inode.SetLength(checked((int)length));
+        inode.LastWriteUtc = disk.UtcNow;
+        disk.CountOperation();
+    }
+
+    public void Sync()
+    {
+        Require(access);
+        if (disk.Fails(disk.FailFsyncs))
+        {
+            inode.MarkClean();
+            throw DiskErrors.SyncFailed();
+        }
+
+        inode.Sync();
+        disk.CountOperation();
+    }
+
+    public void Dispose()
+    {
+        if (_isClosed)
+            return;
+        _isClosed = true;
+        mount.Close(this);
+        if (options.HasFlag(FileOptions.DeleteOnClose) && mount.FileExists(path))
+            mount.Delete(path);
+    }
+
+    private void Require(FileAccess needed)
+    {
+        mount.ThrowIfEnded();
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        if (!access.HasFlag(needed))
+            throw DiskErrors.Denied(path);
+    }
+}

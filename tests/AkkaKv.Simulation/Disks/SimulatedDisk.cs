@@ -1,0 +1,147 @@
+using System.Globalization;
+using AkkaKv.Platform;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Disks;
+
+/// <summary>
+/// The disk of one simulated machine, in memory, with the faults that it can have. It outlives the processes that mount it. It promises only what POSIX does: nothing is durable before
+/// its fsync, however old it is, and a file's fsync does not make its name durable.
+/// </summary>
+internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset> now)
+{
+    private readonly FileTree _tree = new();
+    private readonly List<MountedDisk> _mounts = [];
+    private int _mountCount;
+    private int _operationsBeforeCrash;
+    private Action? _crash;
+
+    /// <summary>Changes with each <see cref="PowerCut"/>.</summary>
+    public string BootId { get; private set; } = NewBootId(random);
+
+    /// <summary>The most bytes that the files may take; null for no limit. A write that exceeds it stores what fits and fails with ENOSPC.</summary>
+    public long? Capacity { get; set; }
+
+    /// <summary>The bytes of all files, including deleted ones that are still open.</summary>
+    public long Used => _tree.WalkFiles().Select(found => found.File).Union(OpenFiles.Select(open => open.Inode)).Sum(file => (long)file.Length);
+
+    /// <summary>The probability that a write stores only some of its bytes and fails.</summary>
+    public double FailWrites { get; set; }
+
+    /// <summary>The probability that the fsync of a file or directory fails. A file's unsynced bytes then stay readable, but a later fsync does not make them durable.</summary>
+    public double FailFsyncs { get; set; }
+
+    /// <summary>The probability that a rename fails and changes nothing.</summary>
+    public double FailRenames { get; set; }
+
+    /// <summary>All files, in sorted order.</summary>
+    public IReadOnlyList<(string Path, long Length)> Files => [.. _tree.WalkFiles().Select(found => (found.Path, (long)found.File.Length))];
+
+    internal IEnumerable<OpenFile> OpenFiles => _mounts.SelectMany(mount => mount.OpenFiles);
+
+    internal DateTime UtcNow => now().UtcDateTime;
+
+    /// <summary>Gives a process its view of the disk.</summary>
+    public IDisk Mount()
+    {
+        _mounts.Add(new MountedDisk(this, _tree, ++_mountCount));
+        return _mounts[^1];
+    }
+
+    /// <summary>
+    /// What kill -9 does to every process that has mounted the disk: files are closed, locks end, and the page cache survives. From now on the old views change nothing. They report that no
+    /// path exists, and all their other calls throw an <see cref="IOException"/>.
+    /// </summary>
+    public void Unmount()
+    {
+        foreach (var mount in _mounts)
+            mount.End();
+        _mounts.Clear();
+        _crash = null;
+    }
+
+    /// <summary>Unmounts the disk and restarts the machine. Whatever was not synced is lost wholly, partly or not at all.</summary>
+    public void PowerCut()
+    {
+        Unmount();
+        _tree.CutPower(random);
+        BootId = NewBootId(random);
+    }
+
+    /// <summary>
+    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> successful calls that change or sync something; for 0, at once. That call still returns
+    /// normally. <see cref="Unmount"/> cancels it.
+    /// </summary>
+    public void CrashAfter(int operations, Action crash)
+    {
+        (_operationsBeforeCrash, _crash) = (operations, crash);
+        CrashIfDue();
+    }
+
+    /// <summary>Flips one bit in one of the files whose paths pass the filter. Returns where, or null if they are all empty.</summary>
+    public (string Path, long Offset)? FlipBit(Func<string, bool> filter)
+    {
+        var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
+        if (files.Length == 0)
+            return null;
+        var (path, file) = random.Pick(files);
+        var offset = (int)random.Between(0, file.Length - 1);
+        file.FlipBit(offset, (int)random.Between(0, 7));
+        return (path, offset);
+    }
+
+    /// <summary>Removes all files and directories for good.</summary>
+    public void Wipe() => _tree.Clear();
+
+    public DiskSnapshot Snapshot() => new(
+        [.. _tree.Walk().Where(found => found.Inode is DirectoryInode).Select(found => found.Path)],
+        [.. _tree.WalkFiles().Select(found => new DiskSnapshot.SavedFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
+
+    /// <summary>Replaces everything with a backup, durably.</summary>
+    public void Restore(DiskSnapshot snapshot)
+    {
+        Wipe();
+        Restore(snapshot, static _ => true);
+    }
+
+    /// <summary>Replaces the files whose paths pass the filter with those of a backup, durably. Those that the backup lacks are deleted. All directories are synced afterwards.</summary>
+    public void Restore(DiskSnapshot snapshot, Func<string, bool> filter)
+    {
+        foreach (var (path, _) in Files.Where(file => filter(file.Path)))
+            _tree.Unlink(_tree.Locate(path));
+        foreach (var directory in snapshot.Directories.Where(filter))
+            _tree.CreateDirectory(directory);
+        foreach (var saved in snapshot.Files.Where(saved => filter(saved.Path)))
+        {
+            var file = new FileInode(saved.Permissions, saved.LastWriteUtc);
+            file.Write(saved.Bytes, offset: 0);
+            file.Sync();
+            _tree.CreateDirectory(Path.GetDirectoryName(saved.Path)!);
+            _tree.Link(_tree.Locate(saved.Path), file);
+        }
+
+        _tree.SyncAll();
+    }
+
+    /// <summary>Draws nothing for a fault that is switched off.</summary>
+    internal bool Fails(double probability) => probability > 0 && random.Chance(probability);
+
+    /// <summary>How many bytes of a failing write are stored.</summary>
+    internal int PartOf(int length) => (int)random.Between(0, length - 1);
+
+    internal void CountOperation()
+    {
+        _operationsBeforeCrash--;
+        CrashIfDue();
+    }
+
+    private static string NewBootId(SimulationRandom random) => random.Next().ToString("x16", CultureInfo.InvariantCulture);
+
+    private void CrashIfDue()
+    {
+        if (_operationsBeforeCrash > 0 || _crash is not { } crash)
+            return;
+        _crash = null;
+        crash();
+    }
+}
