@@ -113,7 +113,11 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
             isMoving.AsSpan(first, last - first + 1).Fill(true);
-        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], host.NowMs, AkkaKv.Node.Machine.Real.Clock, AkkaKv.Node.Machine.Real.Workers) { GathersStrings = gathersStrings, CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses };
+        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], host.NowMs, host.Machine.Clock, host.Machine.Workers)
+        {
+            GathersStrings = gathersStrings,
+            CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses,
+        };
         return true;
     }
 
