@@ -4,6 +4,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Node;
 using AkkaKv.Actors.Remoting;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Durability;
 
 namespace AkkaKv.Actors.Composition;
 

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.DataNode;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Operations;

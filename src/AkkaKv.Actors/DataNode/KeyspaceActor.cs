@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Moves;
 using AkkaKv.Actors.Node;
@@ -32,7 +32,7 @@ namespace AkkaKv.Actors.DataNode;
 /// <c>/user/keyspace</c>: the only owner of the node's data. It executes batches of requests one at a time, on the thread that
 /// brings them (its dispatcher runs inline), so nothing in the keyspace needs a lock.
 /// </summary>
-internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
+internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost, IReplicationListener
 {
     private const long HandoverMaxMs = 2_000;
 
@@ -88,13 +88,12 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
         {
             FreesElsewhere = memory => _machine.Workers.Run(memory.Dispose),
         };
-        _replication = new ReplicationController(settings.Replication, settings.Gateway, tls, settings.StateDirectory, _machine) { Fence = fence, OwesAnswers = () => _aof!.Commits.OwesAnswers() };
+        _replication = new ReplicationController(settings, tls, traffic, fence, new ReplicationContext(GetEngine, new ReplicationActors(Context), _machine, _log.AsLog()), this);
         var saving = new SavingContext(this, _machine, Self.AsMailbox(), _log.AsLog());
         _persistence = new NodePersistence(saving, settings.Persistence, settings.StateDirectory);
         _aof = new NodeAof(saving, settings.Persistence, settings.StateDirectory, new CommitGate(_machine.Clock, _replication.Quorum));
         _server = new ServerControl(_machine, settings.Gateway.ReachablePort, settings.ConfigFile ?? "", traffic, isNow => Stop(shutdown, isNow), ContinueSoon, ApplySetting, _persistence, _aof);
         _traffic = traffic;
-        _replication.ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
         _streams = new WriteStreams(_replication, _aof);
         _engine = new CommandEngine(
             _store, inForce, _server, _replication, _streams, _machine.Random.NextUInt64());
@@ -103,15 +102,13 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
         _server.Published = TellOtherNodes;
         _server.PlaceChosen = place => Context.ActorSelection("/user/place").Tell(place);
         _turn = new KeyspaceTurn(_engine, _aof.Commits, fence, _machine);
-        _replication.Quorum.KeepsMembers = settings.FoundShards is not null;
-        _replication.Quorum.GivenUp = _aof.Commits.GiveUpQuorum;
         _server.WhileBusy = () => desk.Serve(_turn);
         _server.Said = Say;
         _server.EndStream = _replication.EndStream;
         _server.GoOn = _replication.GoOn;
         var self = Self;
         if (fence is not null)
-            fence.RightChanged = () => self.Tell(LookAtFence.Instance, ActorRefs.NoSender);
+            fence.RightChanged += () => self.Tell(LookAtFence.Instance, ActorRefs.NoSender);
         _server.StartMigration = migration => MigrationTransfer.Begin(migration, traffic, self, _replication.OutgoingTls);
         _server.StartLateRequest = late => LateRequestTransfer.Begin(late, _replication.Upstream!, _replication.Credentials, _replication.OutgoingTls, self);
         _server.SettingsEnd = () => _tlsParameters.Apply(_engine.Settings.Held);
@@ -136,17 +133,27 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
 
     RdbReplicationFacts? ISavingHost.GetHistory() => _replication.GetHistory();
 
+    bool IReplicationListener.OwesAnswers => _aof.Commits.OwesAnswers();
+
     /// <summary>How to make one; see the constructor. It belongs on the inline dispatcher.</summary>
     public static Props Props(
         NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyDesk desk, Fence? fence, Action shutdown, Action<ClusterMembership> joined) =>
         Akka.Actor.Props.Create(() => new KeyspaceActor(settings, inForce, tls, traffic, desk, fence, shutdown, joined));
 
+    void IReplicationListener.StatusChanged() => TellStatus();
+
+    void IReplicationListener.PromotedFrom(string host, int port) => _role.Promoted(host, port);
+
+    void IReplicationListener.LeadershipEnded() => _aof.Commits.GiveUpQuorum();
+
+    string? IReplicationListener.KeepAside(string reason) => OverwrittenData.Keep(_machine.Disk, _persistence, _aof, reason);
+
+    void IReplicationListener.DataAdopted() => _aof.DataReplaced();
+
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        _replication.Attach(_engine, Context, _traffic);
-        _replication.Changed = TellStatus;
-        _replication.PromotedFrom = _role.Promoted;
+        _replication.Start();
         if (_engine.Cluster is { } cluster)
         {
             _server.Mover = _mover = new SlotMover(CreateMoveHost());
@@ -154,8 +161,6 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
             var talk = _talk = CreateTalk(cluster);
             _server.Greeted = other => talk.Ask(other, cluster.Tell());
         }
-        _replication.DataAdopted = _aof.DataReplaced;
-        _replication.KeepAside = reason => OverwrittenData.Keep(_machine.Disk, _persistence, _aof, reason);
         foreach (var (name, value) in _settings.Parameters)
             ApplySetting(name, value);
         _server.Rewrite = new ConfigurationRewrite(_machine.Disk, _settings, _engine).Rewrite;
@@ -210,6 +215,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost
             Report(e, message);
         }
     }
+
+    private CommandEngine GetEngine() => _engine;
 
     private void Report(Exception e, object message)
     {

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;

@@ -4,6 +4,7 @@ using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Commands.Host;
 using AkkaKv.Node;
 using AkkaKv.Sentinel;
@@ -24,6 +25,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     private readonly Machine _machine = Context.GetMachine();
     private readonly SentinelVoices _sentinels = new(Context);
     private readonly NodeSettings _settings;
+    private readonly IActorRef _self = Context.Self;
     private readonly Fence _fence;
     private WriteLease? _lease;
     private int _term;
@@ -59,12 +61,11 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        var self = Self;
         _sentinels.Subscribe();
-        _fence.ReignChanged = () => self.Tell(ReignChanged.Instance, ActorRefs.NoSender);
-        _fence.Establish = () => self.Tell(Establish.Instance, ActorRefs.NoSender);
-        _fence.MakeRoom = () => self.Tell(MakeRoom.Instance, ActorRefs.NoSender);
-        CheckDirectness(self);
+        _fence.ReignChanged += PostReignChanged;
+        _fence.EstablishRequested += PostEstablish;
+        _fence.ReplacementRequested += PostMakeRoom;
+        CheckDirectness();
         (_term, _lease) = _fence.KeptLease;
         OnReignChanged();
         Ask();
@@ -73,9 +74,18 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop()
     {
+        _fence.ReignChanged -= PostReignChanged;
+        _fence.EstablishRequested -= PostEstablish;
+        _fence.ReplacementRequested -= PostMakeRoom;
         _fence.KeptLease = (_term, _lease);
         _sentinels.Unsubscribe();
     }
+
+    private void PostReignChanged() => _self.Tell(ReignChanged.Instance, ActorRefs.NoSender);
+
+    private void PostEstablish() => _self.Tell(Establish.Instance, ActorRefs.NoSender);
+
+    private void PostMakeRoom() => _self.Tell(MakeRoom.Instance, ActorRefs.NoSender);
 
     private void OnMember(ClusterMember member)
     {
@@ -212,7 +222,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         _right = right;
 
         // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile, and the lease would not be renewed.
-        _machine.Workers.Run(() => _fence.RightChanged());
+        _machine.Workers.Run(_fence.NotifyRightChanged);
     }
 
     private void TellSentinels(LeaseMessage message)
@@ -222,11 +232,11 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Finds out whether others connect to a port of this process on this host, and not to a proxy or an address translator.</summary>
-    private void CheckDirectness(IActorRef self)
+    private void CheckDirectness()
     {
         var gateway = _settings.Gateway;
         if (gateway.AnnouncePort == 0 || gateway.AnnouncePort == gateway.Port || gateway.AnnouncePort == gateway.TlsPort)
-            _machine.Network.IsOwnHost(gateway.ReachableHost, isOwn => self.Tell(new Reachable(isOwn), self));
+            _machine.Network.IsOwnHost(gateway.ReachableHost, isOwn => _self.Tell(new Reachable(isOwn), _self));
     }
 
     private sealed record Reachable(bool IsDirect);

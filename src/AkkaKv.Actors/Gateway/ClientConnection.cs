@@ -44,7 +44,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public string? UnixAddress { get; init; }
 
     /// <summary>Called on the sending thread whenever everything queued has been sent: for a stream that feeds itself.</summary>
-    public Action? Drained { get; set; }
+    public event Action? Drained;
 
     /// <inheritdoc/>
     public ConnectionBuffers Buffers

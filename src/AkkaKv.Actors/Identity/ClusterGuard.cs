@@ -1,10 +1,10 @@
-using Akka.Event;
+using AkkaKv.Node;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Identity;
 
 /// <summary>Refuses sentinels and replicas of other clusters on a data node's RESP port, where an address that was given out again leads them.</summary>
-internal sealed class ClusterGuard
+internal sealed class ClusterGuard(ILog log)
 {
     /// <summary>The end of every log line about a node of another cluster.</summary>
     public const string HowToMove =
@@ -17,9 +17,6 @@ internal sealed class ClusterGuard
 
     /// <summary>What this node says about its cluster; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; } = "";
-
-    /// <summary>Where refusals are logged.</summary>
-    public ILoggingAdapter Log { get; set; } = NoLogger.Instance;
 
     /// <summary>The error for a peer of another cluster; null: it is accepted.</summary>
     /// <param name="peer">What the peer is: sentinel or replica.</param>
@@ -35,7 +32,7 @@ internal sealed class ClusterGuard
         if (now >= _logAt)
         {
             _logAt = now + LogEveryMs;
-            Log.Warning("Refused the {0} at {1}: it belongs to cluster {2} and this node to cluster {3}. {4}", peer, address, clusterId, ClusterId, HowToMove);
+            log.Warning("Refused the {0} at {1}: it belongs to cluster {2} and this node to cluster {3}. {4}", peer, address, clusterId, ClusterId, HowToMove);
         }
 
         return $"ERR This node belongs to cluster {ClusterId} and the {peer} to cluster {clusterId}. {HowToMove}";

@@ -1,5 +1,5 @@
 using AkkaKv.Actors.DataNode;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Network;

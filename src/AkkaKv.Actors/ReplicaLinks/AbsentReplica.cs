@@ -18,7 +18,11 @@ internal sealed class AbsentReplica : IReplicaConnection, ISessionHost
     public long UnsentBytes => 0;
 
     /// <inheritdoc/>
-    public Action? Drained { get; set; }
+    public event Action? Drained
+    {
+        add { }
+        remove { }
+    }
 
     /// <inheritdoc/>
     public ConnectionBuffers Buffers => default;

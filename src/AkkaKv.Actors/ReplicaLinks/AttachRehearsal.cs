@@ -27,15 +27,12 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
     private readonly string _directory;
     private CommandEngine? _engine;
-    private AttachedReplicas _replicas = null!;
-    private KeyspaceTurn _turn = null!;
 
     /// <param name="directory">Where temporary files may be.</param>
     public AttachRehearsal(string directory)
     {
         _directory = directory;
         Receive<Begin>(_ => OnBegin());
-        Receive<IKeyspaceWork>(OnWork);
     }
 
     /// <inheritdoc/>
@@ -61,30 +58,33 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     private void OnBegin()
     {
         var host = new ReplayHost(_machine.Clock);
-        _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        _turn = new KeyspaceTurn(_engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
-        _turn.Begin();
-        FillStore(_engine);
-        _replicas = new AttachedReplicas(
-            new ReplicationHistory(new ReplicationBuffer(), _machine.Random.NextReplicationId()),
+        var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        var turn = new KeyspaceTurn(engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
+        turn.Begin();
+        FillStore(turn);
+        var context = new ReplicationContext(() => engine, new ReplicationActors(Context), _machine, NoLogger.Instance.AsLog());
+        var replicas = new AttachedReplicas(
+            context,
+            new ReplicationHistory(new ReplicationBuffer(), context.NewId()),
+            quorum: null,
             new ReplicaSettings(TimeoutMs: 60_000, LagHardMax: long.MaxValue, LagSoftMax: long.MaxValue, LagSoftMs: 60_000),
             new FullSyncSettings(DelayMs: 0, ReplicasMax: 0, KeptMax: long.MaxValue),
             _directory,
-            _machine);
-        _replicas.Attach(_engine, Context, NoLogger.Instance);
-        var replica = Connect(_engine);
-        _replicas.Handshake(replica).Apply("capa"u8, "eof"u8);
-        _replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
+            streamDatabase: () => 0);
+        Receive<IKeyspaceWork>(work => OnWork(work, turn, replicas));
+        var replica = Connect(turn);
+        replicas.Handshake(replica).Apply("capa"u8, "eof"u8);
+        replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
     }
 
     /// <summary>What the actor of the replica wants done on the keyspace's turn.</summary>
-    private void OnWork(IKeyspaceWork work)
+    private void OnWork(IKeyspaceWork work, KeyspaceTurn turn, AttachedReplicas replicas)
     {
-        _turn.Begin();
-        work.Execute(_turn);
-        _replicas.FullSyncs.Cron();
-        _turn.End();
-        if (_replicas.Roster.Views(_machine.Clock.MonotonicMs).Any(replica => replica.State != ReplicaState.Online))
+        turn.Begin();
+        work.Execute(turn);
+        replicas.FullSyncs.Cron();
+        turn.End();
+        if (replicas.Roster.Views(_machine.Clock.MonotonicMs).Any(replica => replica.State != ReplicaState.Online))
             return;
 
         // What the start has left takes 2 ms to go through now, and took up to 8 under load. After two times it is old, and the collections that come pass over it.
@@ -93,17 +93,17 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
         Context.Stop(Self);
     }
 
-    private ClientSession Connect(CommandEngine engine) => engine.Connect(new AbsentReplica(), "", "", _turn.NowMs);
+    private static ClientSession Connect(KeyspaceTurn turn) => turn.Engine.Connect(new AbsentReplica(), "", "", turn.NowMs);
 
-    private void FillStore(CommandEngine engine)
+    private static void FillStore(KeyspaceTurn turn)
     {
         var (requests, batch) = (Data.ToArray(), new RequestBatch());
         new RequestParser().Parse(requests, 0, requests.Length, batch, out _);
-        var session = Connect(engine);
+        var session = Connect(turn);
         session.Kind = SessionKind.Master;
         session.IsAuthenticated = true;
         for (var index = 0; index < batch.Count; index++)
-            engine.Execute(session, batch[index], _turn.NowMs);
+            turn.Engine.Execute(session, batch[index], turn.NowMs);
     }
 
     private sealed class Begin

@@ -1,11 +1,8 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using Akka.Actor;
-using Akka.Event;
-using AkkaKv.Commands;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
-using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 using AkkaKv.Settings;
@@ -20,26 +17,26 @@ internal sealed class AttachedReplicas
 {
     private readonly ReplicationHistory _history;
     private readonly string _directory;
-    private readonly Machine _machine;
+    private readonly ReplicationContext _context;
+    private readonly ShardQuorum? _quorum;
     private readonly ConditionalWeakTable<ClientSession, ReplicaHandshake> _handshakes = [];
-    private readonly Dictionary<long, ReplicaFeed> _feeds = [];
+    private readonly Dictionary<long, AttachedReplica> _replicas = [];
 
     private ReplicaSettings _settings;
-    private CommandEngine _engine = null!;
-    private IActorContext _context = null!;
-    private ILoggingAdapter _log = null!;
-    private IActorRef _keyspace = ActorRefs.Nobody;
     private long _wokenAt;
 
+    /// <param name="context">The node.</param>
     /// <param name="history">What the replicas replicate.</param>
+    /// <param name="quorum">Counts their confirmations; null: nothing does.</param>
     /// <param name="settings">The rules for their links.</param>
     /// <param name="fullSync">The rules for full resynchronisations.</param>
     /// <param name="directory">Where temporary files may be.</param>
-    /// <param name="machine">The node's machine.</param>
-    public AttachedReplicas(ReplicationHistory history, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Machine machine)
+    /// <param name="streamDatabase">Returns the database that the stream has selected behind a snapshot that begins now.</param>
+    public AttachedReplicas(
+        ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Func<int> streamDatabase)
     {
-        (_history, _settings, _directory, _machine) = (history, settings, directory, machine);
-        FullSyncs = new FullSyncs(this, history, fullSync, machine);
+        (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
+        FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
     }
 
     /// <summary>The rules for the links of replicas, those that are attached already included.</summary>
@@ -49,16 +46,10 @@ internal sealed class AttachedReplicas
         set
         {
             _settings = value;
-            foreach (var feed in _feeds.Values)
-                feed.Change(value);
+            foreach (var replica in _replicas.Values)
+                replica.Feed.Change(value);
         }
     }
-
-    /// <summary>Who counts for the quorum.</summary>
-    public ShardQuorum? Quorum { get; set; }
-
-    /// <summary>Tells the <see cref="Replication.HashSeedMark"/> of the node's data.</summary>
-    public Func<string> HashSeedMark { get; set; } = () => "";
 
     /// <summary>What was given to the sockets of replicas.</summary>
     public TrafficCounters Traffic { get; } = new();
@@ -78,14 +69,9 @@ internal sealed class AttachedReplicas
     /// <summary>Partial resynchronisations asked for and not granted.</summary>
     public long RefusedPartialSyncs { get; private set; }
 
-    private long Now => _machine.Clock.MonotonicMs;
+    private long Now => _context.MonotonicMs;
 
-    /// <summary>Connects it with the engine, and with the keyspace actor, whose children the feeding actors are.</summary>
-    public void Attach(CommandEngine engine, IActorContext context, ILoggingAdapter log)
-    {
-        (_engine, _context, _keyspace, _log) = (engine, context, context.Self, log);
-        FullSyncs.Attach(engine, context.Self, log);
-    }
+    private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);
 
     /// <summary>What the session's client told about itself as a replica.</summary>
     public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);
@@ -101,13 +87,13 @@ internal sealed class AttachedReplicas
         var handshake = Handshake(session);
 
         // Whoever made it follow this node was mistaken, and it would lose what it has.
-        if (_engine.Cluster is { ShardName: { Length: > 0 } own } && handshake.ShardName.Length > 0 && handshake.ShardName != own)
+        if (_context.Engine.Cluster is { ShardName: { Length: > 0 } own } && handshake.ShardName.Length > 0 && handshake.ShardName != own)
         {
             session.Reply.Error($"ERR This node belongs to {own}, and the replica to {handshake.ShardName}");
             return;
         }
 
-        if (Quorum?.Refuses(handshake, handshake.Decide(_history.Decide(asked, offset), HashSeedMark())) is { } refusal && !isTakeover)
+        if (_quorum?.Refuses(handshake, handshake.Decide(_history.Decide(asked, offset), SeedMark)) is { } refusal && !isTakeover)
         {
             session.Reply.Error(refusal);
             return;
@@ -116,53 +102,46 @@ internal sealed class AttachedReplicas
         var connection = (IReplicaConnection)session.Host;
         connection.CountMemoryIn(Traffic);
         connection.Send(session.Output);
-        if (Quorum is not { IsOn: true })
-            _history.StartBacklog(_machine.Random.NextReplicationId());
+        if (_quorum is not { IsOn: true })
+            _history.StartBacklog(_context.NewId());
 
         // Once more: the stream may have begun only now, or have got a mark.
-        var decision = handshake.Decide(_history.Decide(asked, offset), HashSeedMark());
+        var decision = handshake.Decide(_history.Decide(asked, offset), SeedMark);
         _history.Tell();
         session.Kind = SessionKind.Replica;
         Count(decision, asked);
         Log(Name(session), decision);
         var feed = new ReplicaFeed(
-            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _machine.Random.NextHex(40), Traffic);
-        _feeds.Add(session.Id, feed);
-        Quorum?.Attached(session.Id, handshake);
+            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic);
+        var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
+        var replica = new AttachedReplica(feed, actor);
+        _replicas.Add(session.Id, replica);
+        _quorum?.Attached(session.Id, handshake);
         Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
-        var keyspace = _keyspace;
-        feed.Attach(_context.ActorOf(
-            ReplicaActor.Props(
-                feed,
-                _directory,
-                state => keyspace.Tell(new ReplicaWork.StateChanged(this, feed, state), ActorRefs.NoSender),
-                () => keyspace.Tell(new ReplicaWork.NextPiece(this, feed), ActorRefs.NoSender),
-                () => keyspace.Tell(new ReplicaWork.Stopped(this, feed), ActorRefs.NoSender)),
-            ActorName(connection.RemoteEndPoint, session.Id)));
         if (decision.IsContinue)
-            BeginFeed(feed, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+            BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
         else
             FullSyncs.Ask(feed);
     }
 
     /// <summary>Gives the replica its place in the stream, after <paramref name="offset"/>, and lets its actor begin.</summary>
-    public void BeginFeed(ReplicaFeed feed, ReplicaInput.Decided decided, long offset)
+    public void BeginFeed(AttachedReplica replica, ReplicaInput.Decided decided, long offset)
     {
-        feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
-        feed.Actor.Tell(new ReplicaMessage.Begin(decided, feed.Cursor), ActorRefs.NoSender);
+        replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
+        replica.Actor.Post(new ReplicaMessage.Begin(decided, replica.Feed.Cursor));
     }
 
     /// <summary>The attached replica of that number, or null.</summary>
-    public ReplicaFeed? Find(long number) => _feeds.GetValueOrDefault(number);
+    public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
     /// <summary>REPLCONF ACK.</summary>
     public void Acknowledge(ClientSession session, long offset)
     {
-        if (!_feeds.TryGetValue(session.Id, out var feed))
+        if (!_replicas.TryGetValue(session.Id, out var replica))
             return;
         Roster.Acknowledge(session.Id, offset, Now);
-        Quorum?.Acknowledged(session.Id, offset);
-        feed.Actor.Tell(new ReplicaMessage.Acked(offset), ActorRefs.NoSender);
+        _quorum?.Acknowledged(session.Id, offset);
+        replica.Actor.Post(new ReplicaMessage.Acked(offset));
     }
 
     /// <summary>REPLCONF ACK … FACK.</summary>
@@ -173,26 +152,26 @@ internal sealed class AttachedReplicas
     {
         Roster.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
-            _engine.ReplicaAttached();
+            _context.Engine.ReplicaAttached();
         if (state == ReplicaState.Online)
-            _log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
+            _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
     }
 
     /// <summary>The connection of a replica is gone.</summary>
     public void End(ClientSession session)
     {
         Roster.Remove(session.Id);
-        Quorum?.Detached(session.Id);
+        _quorum?.Detached(session.Id);
         FullSyncs.Leave(session.Id);
-        if (_feeds.Remove(session.Id, out var feed))
-            _context.Stop(feed.Actor);
+        if (_replicas.Remove(session.Id, out var replica))
+            replica.Actor.Stop();
     }
 
-    /// <summary>Disconnects all: they must learn of a new _history.</summary>
+    /// <summary>Disconnects all: they must learn of a new history.</summary>
     public void DropAll()
     {
-        foreach (var feed in _feeds.Values)
-            feed.Connection.Close();
+        foreach (var replica in _replicas.Values)
+            replica.Feed.Connection.Close();
     }
 
     /// <summary>Nothing of the feed is used any more.</summary>
@@ -208,8 +187,11 @@ internal sealed class AttachedReplicas
         if (_wokenAt == _history.Offset)
             return;
         _wokenAt = _history.Offset;
-        foreach (var feed in _feeds.Values)
-            feed.Wake();
+        foreach (var replica in _replicas.Values)
+        {
+            if (replica.Feed.TryWake())
+                replica.Actor.Post(ReplicaMessage.Wake.Instance);
+        }
     }
 
     private void Count(SyncDecision decision, ReplicationId asked)
@@ -228,9 +210,9 @@ internal sealed class AttachedReplicas
     private void Log(string replica, SyncDecision decision)
     {
         if (decision.IsContinue)
-            _log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica, _history.Offset - decision.Offset, decision.Offset + 1);
+            _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica, _history.Offset - decision.Offset, decision.Offset + 1);
         else
-            _log.Info("Full resync requested by replica {0} ({1})", replica, decision.Reason);
+            _context.Log.Info("Full resync requested by replica {0} ({1})", replica, decision.Reason);
     }
 
     private string Name(ClientSession session)

@@ -1,6 +1,4 @@
 using System.Text;
-using Akka.Event;
-using AkkaKv.Commands;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.ReplicaLinks;
@@ -9,7 +7,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// The commands of the master's stream that could not be executed here, because they are unknown (the master is a newer server) or because they failed. Since then the data may differ from the
 /// master's, until they come anew.
 /// </summary>
-internal sealed class FailedCommands(CommandEngine engine, ILoggingAdapter log)
+internal sealed class FailedCommands(ReplicationContext context)
 {
     /// <summary>Between two lines of the log: a stream can have many such commands.</summary>
     private const long LineIntervalMs = 10_000;
@@ -28,14 +26,14 @@ internal sealed class FailedCommands(CommandEngine engine, ILoggingAdapter log)
     {
         _count++;
         _unsaid++;
-        engine.Statistics.UnexpectedErrorReplies++;
+        context.Engine.Statistics.UnexpectedErrorReplies++;
         if (Math.Abs(nowMs - _saidAtMs) < LineIntervalMs)
             return;
         var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
-        log.Warning(
+        context.Log.Warning(
             "The master's command '{0}' {1}; that makes {2} since the last such line. The data here may differ from the master's until the next full resynchronisation",
             name,
-            engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
+            context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
             _unsaid);
         (_saidAtMs, _unsaid) = (nowMs, 0);
     }

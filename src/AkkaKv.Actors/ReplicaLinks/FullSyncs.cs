@@ -1,8 +1,4 @@
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.Saving;
-using AkkaKv.Commands;
-using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -14,15 +10,12 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
 /// their pieces to the actors of the replicas.
 /// </summary>
-internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Machine machine)
+internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {
     private readonly FullSyncQueue _queue = new(settings);
     private readonly Queue<FullSyncEffect> _due = new();
     private readonly List<FullSyncEffect> _outbox = [];
 
-    private CommandEngine _engine = null!;
-    private ILoggingAdapter _log = null!;
-    private IActorRef _keyspace = ActorRefs.Nobody;
     private SnapshotDump? _snapshot;
     private bool _isPerforming;
 
@@ -33,13 +26,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
         set => _queue.Settings = value;
     }
 
-    /// <summary>The database that the stream has selected now.</summary>
-    public Func<int> StreamDatabase { get; set; } = () => 0;
-
-    private long Now => machine.Clock.MonotonicMs;
-
-    /// <summary>Connects it with the engine and the keyspace actor.</summary>
-    public void Attach(CommandEngine engine, IActorRef keyspace, ILoggingAdapter log) => (_engine, _keyspace, _log) = (engine, keyspace, log);
+    private long Now => context.MonotonicMs;
 
     /// <summary>
     /// A replica needs everything. One that does not understand end marks must be told the length first, and one that wants only a part shares it with
@@ -71,17 +58,15 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
     {
         if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
             return;
-        _queue.Tick(Now, _engine.Store.SnapshotMemory, _outbox);
+        _queue.Tick(Now, context.Engine.Store.SnapshotMemory, _outbox);
         Perform();
     }
 
     /// <summary>A snapshot that nobody wants any more comes a little nearer to its end. The rest is told from another thread, so that requests go first.</summary>
     public void Clear(SnapshotDump snapshot)
     {
-        if (snapshot.Clear())
-            return;
-        var keyspace = _keyspace;
-        machine.Workers.Run(() => keyspace.Tell(new ReplicaWork.ClearSnapshot(replicas, snapshot), ActorRefs.NoSender));
+        if (!snapshot.Clear())
+            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaWork.ClearSnapshot(replicas, snapshot)));
     }
 
     /// <summary>Performs effects in their order; what performing one leads to comes behind what is due already.</summary>
@@ -108,8 +93,8 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
             case FullSyncEffect.WritePiece write:
                 WritePiece(write.Replicas);
                 break;
-            case FullSyncEffect.Drop drop when replicas.Find(drop.Replica) is { } feed:
-                _log.Warning("Connection with replica {0} closed: {1}", feed.Connection.PeerName, drop.Reason);
+            case FullSyncEffect.Drop drop when replicas.Find(drop.Replica)?.Feed is { } feed:
+                context.Log.Warning("Connection with replica {0} closed: {1}", feed.Connection.PeerName, drop.Reason);
                 feed.Connection.Close();
                 break;
             case FullSyncEffect.Abandon when _snapshot is { } unwanted:
@@ -123,32 +108,33 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
     /// <summary>The whole keyspace as of now, at the offset of now; the stream continues from there with a database of its own.</summary>
     private void Begin(IReadOnlyList<long> numbers)
     {
-        if (_engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        var engine = context.Engine;
+        if (engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
             _queue.BeginFailed(Now);
             return;
         }
 
         // Who wants a part of it is alone.
-        var handshake = replicas.Find(numbers[0])?.Session.Handshake;
+        var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         if (handshake is { ExcludesData: true })
             snapshot.Abandon();
-        _engine.Propagation.ForgetSelectedDatabase();
+        engine.Propagation.ForgetSelectedDatabase();
         var preamble = new RdbPreamble(
             RdbPreamble.CompatibleVersion,
-            _engine.Server.UnixTimeMicroseconds / 1_000_000,
-            _engine.Store.UsedMemory,
-            new RdbReplicationFacts(StreamDatabase(), history.Id.ToString(), history.Offset))
+            engine.Server.UnixTimeMicroseconds / 1_000_000,
+            engine.Store.UsedMemory,
+            new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
         {
-            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : _engine.GetFunctionLibraries(),
+            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.GetFunctionLibraries(),
         };
-        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = _engine.KeyUseAt(_engine.Server.UnixTimeMicroseconds / 1000) }, machine.Clock, machine.Workers);
-        _log.Info("A snapshot begins for {0} replicas", numbers.Count);
+        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000) }, context.Machine.Clock, context.Machine.Workers);
+        context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
         var decided = new ReplicaInput.Decided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)
         {
-            if (replicas.Find(number) is { } feed)
-                replicas.BeginFeed(feed, decided, history.Offset);
+            if (replicas.Find(number) is { } replica)
+                replicas.BeginFeed(replica, decided, history.Offset);
         }
     }
 
@@ -159,8 +145,7 @@ internal sealed class FullSyncs(AttachedReplicas replicas, ReplicationHistory hi
         for (var index = 0; index < numbers.Count; index++)
         {
             var isLastReader = index == numbers.Count - 1;
-            replicas.Find(numbers[index])?.Actor.Tell(
-                new ReplicaMessage.Piece(isLastReader ? piece : Copy(piece), snapshot.IsComplete), ActorRefs.NoSender);
+            replicas.Find(numbers[index])?.Actor.Post(new ReplicaMessage.Piece(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
         }
 
         if (snapshot.IsComplete)

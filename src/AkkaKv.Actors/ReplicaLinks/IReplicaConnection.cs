@@ -22,8 +22,8 @@ internal interface IReplicaConnection
     /// <summary>Bytes that the network has not taken yet.</summary>
     long UnsentBytes { get; }
 
-    /// <summary>Called on the sending thread whenever the network has taken everything.</summary>
-    Action? Drained { get; set; }
+    /// <summary>Raised on the sending thread whenever the network has taken everything.</summary>
+    event Action? Drained;
 
     /// <summary>What its buffers hold is counted there from now on, and no longer as a client's.</summary>
     void CountMemoryIn(TrafficCounters other);

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.ReplicaLinks;
@@ -10,11 +10,11 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// </summary>
 internal sealed class MasterConnection : TcpConnection
 {
-    private readonly IActorRef _owner;
+    private readonly IMailbox _owner;
     private readonly UpstreamMessage.Received _received;
     private readonly RequestParser _parser = new();
 
-    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IActorRef owner)
+    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IMailbox owner)
         : base(connected, traffic)
     {
         _owner = owner;
@@ -45,10 +45,10 @@ internal sealed class MasterConnection : TcpConnection
     /// <inheritdoc/>
     protected override bool OnInput()
     {
-        _owner.Tell(_received, ActorRefs.NoSender);
+        _owner.Post(_received);
         return false;
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _owner.Tell(new UpstreamMessage.Closed(this), ActorRefs.NoSender);
+    protected override void OnClosed() => _owner.Post(new UpstreamMessage.Closed(this));
 }

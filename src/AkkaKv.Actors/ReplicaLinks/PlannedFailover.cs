@@ -1,26 +1,14 @@
-using Akka.Event;
-using AkkaKv.Commands;
-using AkkaKv.Platform;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
-internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster roster, IClock clock)
+internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role, OutgoingStream stream, IReplicationListener listener)
 {
     private readonly FailoverCoordinator _core = new();
     private readonly List<FailoverEffect> _outbox = [];
 
-    private CommandEngine _engine = null!;
-    private ILoggingAdapter _log = null!;
-    private Action<string, int, TakeoverRequest> _follow = null!;
-    private Action _promote = null!;
-    private Action _askReplicas = null!;
-    private Action _roleChanged = null!;
     private bool _mayAskOnce;
-
-    /// <summary>Whether clients wait for answers that this node alone can give.</summary>
-    public Func<bool> OwesAnswers { get; set; } = static () => false;
 
     /// <summary>How far it is.</summary>
     public PlannedFailoverState State => _core.State;
@@ -28,17 +16,7 @@ internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster 
     /// <summary>Whether one is under way.</summary>
     public bool IsUnderWay => _core.IsUnderWay;
 
-    private long Now => clock.MonotonicMs;
-
-    /// <summary>Connects it with the engine and with what it has done to the role.</summary>
-    /// <param name="engine">Holds writes back.</param>
-    /// <param name="log">Where it tells what it does.</param>
-    /// <param name="follow">Follows the target and asks it to take over.</param>
-    /// <param name="promote">Makes this node a master again.</param>
-    /// <param name="askReplicas">Asks all replicas to confirm what they have.</param>
-    /// <param name="roleChanged">Lets clients that were held back go on, at the end of the turn.</param>
-    public void Attach(CommandEngine engine, ILoggingAdapter log, Action<string, int, TakeoverRequest> follow, Action promote, Action askReplicas, Action roleChanged) =>
-        (_engine, _log, _follow, _promote, _askReplicas, _roleChanged) = (engine, log, follow, promote, askReplicas, roleChanged);
+    private long Now => context.MonotonicMs;
 
     /// <summary>FAILOVER; returns an error's text, or null.</summary>
     public string? Begin(FailoverRequest request, bool isReplica)
@@ -75,7 +53,7 @@ internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster 
     {
         if (_core.State != PlannedFailoverState.WaitsForSync)
             return;
-        _core.Watch(Now, history.Offset, roster, OwesAnswers(), _outbox);
+        _core.Watch(Now, history.Offset, roster, listener.OwesAnswers, _outbox);
         Perform();
     }
 
@@ -99,22 +77,22 @@ internal sealed class PlannedFailover(ReplicationHistory history, ReplicaRoster 
             switch (effect)
             {
                 case FailoverEffect.PauseWrites:
-                    _engine.Pause.IsForFailover = true;
+                    context.Engine.Pause.IsForFailover = true;
                     _mayAskOnce = true;
-                    _askReplicas();
+                    stream.RequestAcknowledgements();
                     break;
                 case FailoverEffect.ResumeWrites:
-                    _engine.Pause.IsForFailover = false;
-                    _roleChanged();
+                    context.Engine.Pause.IsForFailover = false;
+                    role.NoteChange();
                     break;
                 case FailoverEffect.FollowTarget target:
-                    _follow(target.Host, target.Port, target.Takeover);
+                    role.Follow(target.Host, target.Port, target.Takeover);
                     break;
                 case FailoverEffect.TakeRoleBack:
-                    _promote();
+                    role.Promote();
                     break;
                 case FailoverEffect.Announce announce:
-                    _log.Info("{0}", announce.Text);
+                    context.Log.Info("{0}", announce.Text);
                     break;
             }
         }

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
@@ -11,7 +10,6 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// </summary>
 internal sealed class ReplicaFeed(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
-    private IActorRef _actor = ActorRefs.Nobody;
     private int _isAwake;
 
     /// <summary>The number of the replica's client session.</summary>
@@ -35,18 +33,8 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
             cursor.LagMax = settings.LagHardMax;
     }
 
-    /// <summary>Called by the keyspace when it knows the actor.</summary>
-    public void Attach(IActorRef actor) => _actor = actor;
-
-    /// <summary>The actor of the replica.</summary>
-    public IActorRef Actor => _actor;
-
-    /// <summary>Tells the actor that the stream has grown, once until it has looked.</summary>
-    public void Wake()
-    {
-        if (Interlocked.Exchange(ref _isAwake, 1) == 0)
-            _actor.Tell(ReplicaMessage.Wake.Instance, ActorRefs.NoSender);
-    }
+    /// <summary>The stream has grown. Returns whether the actor must be told: only once until it has looked.</summary>
+    public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
     /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
     public void Send(OutputBuffer output)
@@ -59,3 +47,6 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// <summary>The actor is about to look.</summary>
     public void Look() => Volatile.Write(ref _isAwake, 0);
 }
+
+/// <summary>A replica and the actor that feeds it.</summary>
+internal sealed record AttachedReplica(ReplicaFeed Feed, IReplicaMailbox Actor);

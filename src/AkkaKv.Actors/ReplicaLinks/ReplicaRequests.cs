@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Identity;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
@@ -9,7 +10,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>What replicas say to their master: PSYNC, SYNC and REPLCONF; and the master's one question, REPLCONF GETACK.</summary>
-internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterGuard guard)
+internal sealed class ReplicaRequests(
+    ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterGuard guard, ReplicationRole role, PlannedFailover failover)
 {
     private bool _hasAcknowledgements;
 
@@ -24,6 +26,26 @@ internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster 
     /// <summary>PSYNC id offset, or SYNC: the replica wants to continue, or everything.</summary>
     public void Synchronize(ClientSession session, in Arguments request)
     {
+        if (session.Kind == SessionKind.Replica)
+            return;
+        if ((guard.Refusal("replica", session.Address, replicas.Handshake(session).ClusterId, context.MonotonicMs) ?? TakeOver(session, request)) is { } refusal)
+        {
+            session.Reply.Error(refusal);
+            return;
+        }
+
+        if (failover.IsUnderWay)
+        {
+            session.Reply.Error("NOMASTERLINK Can't SYNC while failing over"u8);
+            return;
+        }
+
+        if (master.IsFollowing && !master.IsLinkUp)
+        {
+            session.Reply.Error("NOMASTERLINK Can't SYNC while not connected with my master"u8);
+            return;
+        }
+
         var isOldForm = request.Count == 1;
         var (asked, offset) = (ReplicationId.None, -2L);
         if (!isOldForm)
@@ -65,7 +87,7 @@ internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster 
             if (Ascii.EqualsIgnoreCase(option, "getack"u8))
             {
                 if (session.Kind == SessionKind.Master)
-                    master.RequestAck();
+                    master.Session.RequestAck();
                 return;
             }
 
@@ -90,7 +112,24 @@ internal sealed class ReplicaRequests(AttachedReplicas replicas, FollowedMaster 
     }
 
     /// <summary>An offset as replicas and masters write it.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> text, out long number) => Utf8Parser.TryParse(text, out number, out var used) && used == text.Length;
+    private static bool TryRead(ReadOnlySpan<byte> text, out long number) => Utf8Parser.TryParse(text, out number, out var used) && used == text.Length;
+
+    /// <summary>PSYNC … FAILOVER: the master gives its role to this replica, which takes it. Returns why not, or null. Other requests change nothing.</summary>
+    private string? TakeOver(ClientSession session, in Arguments request)
+    {
+        if (request.Count < 4 || !Ascii.EqualsIgnoreCase(request[3], "failover"u8))
+            return null;
+        context.Log.Info("Failover request received");
+        var asked = ReplicationId.TryParse(request[1], out var id) ? id : ReplicationId.None;
+        if (!TryRead(request[2], out var next))
+            return "ERR value is not an integer or out of range";
+        if (master.MayDiffer)
+            return "ERR This replica could not execute all commands of its master, and would lose what it lacks. REPLICAOF NO ONE makes it a master all the same.";
+        var refusal = TakeoverRules.Refusal(!master.IsFollowing, master.WasLinkUp, history, asked, next - 1, replicas.Handshake(session));
+        if (refusal is null)
+            role.Promote();
+        return refusal;
+    }
 
     private void Acknowledge(ClientSession session, ReadOnlySpan<byte> value)
     {

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Commands.Host;
 using AkkaKv.Replication;
 

@@ -1,5 +1,6 @@
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.DataNode;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Host;

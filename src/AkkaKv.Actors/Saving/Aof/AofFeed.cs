@@ -1,4 +1,4 @@
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Settings;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Commands.Host;
 using AkkaKv.Node;
 using AkkaKv.Persistence.Aof;

@@ -1,5 +1,7 @@
+using System.Globalization;
 using Akka.Event;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Actors.Durability;
+using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 
@@ -65,18 +67,20 @@ internal sealed class JournalledNode
         Journal.SetKept(by == KeptBy.Memory ? null : History.Offset, by);
     }
 
-    private sealed class RecordingLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    private sealed class RecordingLog : ILog
     {
         public List<(LogLevel Level, string Text)> Lines { get; } = [];
 
-        public override bool IsDebugEnabled => true;
+        public void Debug(string format, params object?[] arguments) => Add(LogLevel.DebugLevel, format, arguments);
 
-        public override bool IsInfoEnabled => true;
+        public void Info(string format, params object?[] arguments) => Add(LogLevel.InfoLevel, format, arguments);
 
-        public override bool IsWarningEnabled => true;
+        public void Warning(string format, params object?[] arguments) => Add(LogLevel.WarningLevel, format, arguments);
 
-        public override bool IsErrorEnabled => true;
+        public void Error(string format, params object?[] arguments) => Add(LogLevel.ErrorLevel, format, arguments);
 
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Lines.Add((logLevel, message.ToString()!));
+        public void Error(Exception cause, string format, params object?[] arguments) => Add(LogLevel.ErrorLevel, format, arguments);
+
+        private void Add(LogLevel level, string format, object?[] arguments) => Lines.Add((level, string.Format(CultureInfo.InvariantCulture, format, arguments)));
     }
 }

@@ -1,5 +1,5 @@
 using Akka.Event;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Actors.Durability;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Replication;

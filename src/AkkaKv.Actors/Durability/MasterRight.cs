@@ -1,9 +1,8 @@
-using AkkaKv.Actors.Fencing;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>
 /// By what right this node serves clients as a master: its lease from the sentinels, and in a shard with a quorum the certainty that it has everything. Tells the engine what follows from it. Used on the
@@ -11,8 +10,9 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// </summary>
 /// <param name="fence">The lease; null: the node needs none.</param>
 /// <param name="quorum">The node's part in the quorum of its shard.</param>
-/// <param name="engine">Who serves the clients.</param>
-internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngine engine)
+/// <param name="engine">The engine that serves the clients.</param>
+/// <param name="dropReplicas">See <see cref="ShardQuorum.Look"/>.</param>
+internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
 {
     private WriteRight _right;
     private bool _hasChanged;
@@ -27,17 +27,16 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     public void RoleChanged(bool isMaster)
     {
         quorum.RoleChanged(isMaster);
-        fence?.Change(engine.Server.Facts.RunId, isMaster, quorum.NextEpoch);
+        fence?.Change(engine().Server.Facts.RunId, isMaster, quorum.NextEpoch);
     }
 
     /// <summary>This node writes no more: whoever comes after it need not wait for the end of its lease.</summary>
-    public void GiveBack() => fence?.Change(engine.Server.Facts.RunId, isMaster: false, epoch: 0);
+    public void GiveBack() => fence?.Change(engine().Server.Facts.RunId, isMaster: false, epoch: 0);
 
     /// <summary>A turn begins: looks at the clock. A process that stood still learns here that its lease is over.</summary>
     /// <param name="isReplica">What the node is.</param>
     /// <param name="isReady">Whether it has its data, and is known to be the master.</param>
-    /// <param name="dropReplicas">See <see cref="ShardQuorum.Look"/>.</param>
-    public void Look(bool isReplica, bool isReady, Action dropReplicas)
+    public void Look(bool isReplica, bool isReady)
     {
         if (fence is null)
             return;
@@ -48,7 +47,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
             return;
         _right = right;
         _hasChanged = true;
-        engine.Pause.AwaitsLease = right == WriteRight.Awaited;
+        engine().Pause.AwaitsLease = right == WriteRight.Awaited;
     }
 
     /// <summary>Whether the right has changed since this was asked last.</summary>
@@ -62,7 +61,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, CommandEngin
     /// <summary>With a quorum clients read by the lease as well, and a majority must be there for them to write.</summary>
     private void ShowQuorum(Fence lease, WriteRight right, bool isReplica)
     {
-        var access = engine.Shard;
+        var access = engine().Shard;
         access.ReadsWait = right == WriteRight.Awaited;
         access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? quorum.Refusal : ShardAccess.NoLease;
         access.WriteRefusal = !isReplica && quorum.LacksMajority ? ShardAccess.NoMajority : null;

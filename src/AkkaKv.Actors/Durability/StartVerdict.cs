@@ -1,4 +1,4 @@
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>What a node loaded at its start. The default value means that it found no files.</summary>
 /// <param name="History">The replication id that the files state; null: they state no place.</param>

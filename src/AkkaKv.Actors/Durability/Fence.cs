@@ -2,11 +2,11 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
-namespace AkkaKv.Actors.Fencing;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>
 /// The master's lease as the keyspace sees it. The keyspace says here when the node becomes a master or ceases to be one, and reads whether it may write; the lease is
-/// renewed on another thread (<see cref="LeaseActor"/>), so that a long command does not cost it.
+/// renewed on another thread (by the lease actor), so that a long command does not cost it.
 /// </summary>
 /// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
 internal sealed class Fence(IClock clock)
@@ -23,11 +23,17 @@ internal sealed class Fence(IClock clock)
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
 
-    /// <summary>Called when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
-    public Action ReignChanged { get; set; } = () => { };
+    /// <summary>Raised when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
+    public event Action? ReignChanged;
 
-    /// <summary>Called when writes may go on that had to wait, or are refused from now on.</summary>
-    public Action RightChanged { get; set; } = () => { };
+    /// <summary>Raised by <see cref="NotifyRightChanged"/>.</summary>
+    public event Action? RightChanged;
+
+    /// <summary>Raised by <see cref="Establish"/>.</summary>
+    public event Action? EstablishRequested;
+
+    /// <summary>Raised by <see cref="MakeRoom"/>.</summary>
+    public event Action? ReplacementRequested;
 
     /// <summary>What the node is.</summary>
     public Reign Current
@@ -39,12 +45,6 @@ internal sealed class Fence(IClock clock)
         }
     }
 
-    /// <summary>Asks the sentinels to write down that the shard answers by a quorum from now on. For the keyspace, until <see cref="QuorumLease.IsEstablished"/>.</summary>
-    public Action Establish { get; set; } = () => { };
-
-    /// <summary>Asks a sentinel to promote another node, which has more than this master.</summary>
-    public Action MakeRoom { get; set; } = () => { };
-
     /// <summary>What a master with a quorum must know of its lease; null: it had none yet.</summary>
     public QuorumLease? Quorum => Volatile.Read(ref _quorum);
 
@@ -55,11 +55,20 @@ internal sealed class Fence(IClock clock)
         set => Volatile.Write(ref _slotMapKnown, value);
     }
 
-    /// <summary>The lease and its term as the last <see cref="LeaseActor"/> left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
+    /// <summary>The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels stand behind the master, for INFO.</summary>
     public int Grants { get; private set; }
+
+    /// <summary>Asks the sentinels to write down that the shard answers by a quorum from now on. For the keyspace, until <see cref="QuorumLease.IsEstablished"/>.</summary>
+    public void Establish() => EstablishRequested?.Invoke();
+
+    /// <summary>Asks a sentinel to promote another node, which has more than this master.</summary>
+    public void MakeRoom() => ReplacementRequested?.Invoke();
+
+    /// <summary>Tells the keyspace that waiting writes may go on, or are refused from now on.</summary>
+    public void NotifyRightChanged() => RightChanged?.Invoke();
 
     /// <summary>The node's role has changed. Whatever was granted before is void from this moment on.</summary>
     /// <param name="runId">The node's process.</param>
@@ -76,7 +85,7 @@ internal sealed class Fence(IClock clock)
             Volatile.Write(ref _refusesFrom, long.MaxValue);
         }
 
-        ReignChanged();
+        ReignChanged?.Invoke();
     }
 
     /// <summary>The lease of that term is as long as this now; nothing happens if the term is over.</summary>

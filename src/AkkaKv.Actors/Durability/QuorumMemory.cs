@@ -1,4 +1,4 @@
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>The content of quorum.json: which history a node's data belong to, and what must be true at its next start for it to have every write that it confirmed.</summary>
 /// <remarks><see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.</remarks>

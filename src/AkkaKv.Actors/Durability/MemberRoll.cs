@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Replication;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>What the members of a shard have told its master during one lease. It decides nothing: it explains to the operator why the master waits, and notices a member that went back in time.</summary>
 internal sealed class MemberRoll

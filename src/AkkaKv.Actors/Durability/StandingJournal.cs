@@ -1,8 +1,8 @@
-using Akka.Event;
+using AkkaKv.Node;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Replication;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>
 /// Keeps a data node's <see cref="QuorumStanding"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used on the keyspace's turn, except
@@ -18,7 +18,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// <param name="boot">The id of this start of the machine. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
 /// <param name="text">The words for the log.</param>
 /// <param name="log">The log.</param>
-internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistory history, QuorumFile file, string boot, StandingText text, ILoggingAdapter log)
+internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistory history, QuorumFile file, string boot, StandingText text, ILog log)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;

@@ -1,7 +1,7 @@
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>Draws replication ids.</summary>
 internal static class ReplicationIds

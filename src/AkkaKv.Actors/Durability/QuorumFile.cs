@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>quorum.json, in which a data node keeps its <see cref="QuorumMemory"/> beside its data.</summary>
 internal sealed class QuorumFile(IDisk disk, string directory)

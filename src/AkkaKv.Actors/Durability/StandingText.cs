@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>What the operator is told about a node's standing.</summary>
 /// <param name="shardName">The name by which the sentinels know the node's master.</param>

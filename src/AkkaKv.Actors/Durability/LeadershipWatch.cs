@@ -1,8 +1,7 @@
-using Akka.Event;
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Node;
 using AkkaKv.Replication;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>Gives a master's <see cref="QuorumLeadership"/> the time, gets it a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.</summary>
 internal sealed class LeadershipWatch
@@ -19,7 +18,7 @@ internal sealed class LeadershipWatch
     /// <param name="fence">The master's lease.</param>
     /// <param name="log">Where to report.</param>
     /// <param name="now">Monotonic milliseconds.</param>
-    public void Look(QuorumLeadership? leadership, Fence? fence, ILoggingAdapter log, long now)
+    public void Look(QuorumLeadership? leadership, Fence? fence, ILog log, long now)
     {
         leadership?.Tick(now);
         if (leadership is { EpochNeeded: > 0 and var needed } && fence?.Current is { IsMaster: true } term && term.Epoch < needed)

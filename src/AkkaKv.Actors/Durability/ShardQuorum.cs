@@ -1,6 +1,3 @@
-using System.Globalization;
-using Akka.Event;
-using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
@@ -10,7 +7,7 @@ using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
-namespace AkkaKv.Actors.ReplicaLinks;
+namespace AkkaKv.Actors.Durability;
 
 /// <summary>
 /// This data node's part in the quorum of its shard: hosts a <see cref="QuorumStanding"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
@@ -18,17 +15,11 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// </summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
-    /// <summary>So long requests wait until a new master knows that it has everything.</summary>
+    /// <summary>How long requests wait for a new master to know that it has everything.</summary>
     private const long PatienceMs = 5_000;
 
-    /// <summary>For so long a majority may be away before writes are refused without being executed.</summary>
+    /// <summary>How long a majority may be away before writes are refused without being executed.</summary>
     private const long AbsenceMaxMs = 1_000;
-
-    /// <summary>A sentinel has so long to have another node promoted.</summary>
-    private const long MakeRoomEveryMs = 1_000;
-
-    /// <summary>How long a master may be unable to serve before it says why, or asks to be replaced, and the time between repetitions.</summary>
-    private const long TroubleMs = 5_000;
 
     private readonly LeadershipWatch _watch = new();
     private readonly QuorumSettings _settings;
@@ -36,30 +27,36 @@ internal sealed class ShardQuorum : IReplyQuorum
     private readonly QuorumFile _file;
     private readonly StandingText _text;
     private readonly Machine _machine;
+    private readonly ILog _log;
+    private readonly Fence? _fence;
+    private readonly IQuorumHost _host;
+    private readonly DeclaredMembers _declared;
+    private readonly ReplacementWatch _replacement;
+    private readonly StandingJournal? _journal;
 
-    private IReadOnlyList<string> _declared;
-    private ILoggingAdapter _log = null!;
-    private StandingJournal? _journal;
-    private Fence? _fence;
+    /// <summary>Whether a new master keeps the present members. Otherwise they become those that its configuration names.</summary>
+    private readonly bool _keepsMembers;
+
     private QuorumLeadership? _leadership;
     private QuorumLease? _lease;
     private QuorumMark? _passing;
     private long? _unmarkedSince;
-    private long _madeRoomAt;
     private long? _incompleteSince;
     private long? _kept;
-    private string? _superior;
     private MemberRoll _roll = new();
-    private long? _troubledSince;
-    private string? _loggedProblem;
+    private bool _isLoaded;
 
-    public ShardQuorum(QuorumSettings settings, GatewaySettings gateway, string directory, ReplicationHistory history, string shardName, Machine machine)
+    public ShardQuorum(NodeSettings settings, ReplicationHistory history, Fence? fence, IQuorumHost host, Machine machine, ILog log)
     {
-        _machine = machine;
-        (_settings, _history, _file, ReplyTimeout) = (settings, history, new QuorumFile(machine.Disk, directory), settings.ReplyTimeout);
-        _text = new StandingText(shardName, _file.FilePath);
-        _declared = [.. settings.Nodes.Select(node => node.ToString())];
-        Standing = new QuorumStanding(new HostPort(gateway.ReachableHost, gateway.ReachablePort).ToString());
+        (_settings, _history, _fence, _host, _machine, _log) = (settings.Replication.Quorum, history, fence, host, machine, log);
+        _keepsMembers = settings.FoundShards is not null;
+        _file = new QuorumFile(machine.Disk, settings.StateDirectory);
+        _text = new StandingText(settings.Replication.MasterName, _file.FilePath);
+        _declared = new DeclaredMembers(_settings);
+        _replacement = new ReplacementWatch(fence, log);
+        ReplyTimeout = _settings.ReplyTimeout;
+        Standing = new QuorumStanding(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
+        _journal = IsOn ? new StandingJournal(Standing, history, _file, machine.Disk.BootId, _text, log) : null;
     }
 
     /// <summary>Where this node stands.</summary>
@@ -80,11 +77,8 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this turn serves clients by a lease, without which they must not be told anything either.</summary>
     public bool ServesByLease { get; private set; }
 
-    /// <summary>A new master leaves it at those who count. Else they become those that its configuration names.</summary>
-    public bool KeepsMembers { get; set; }
-
-    /// <summary>Called before this node ceases to be the master that it was: who waits for a majority waits in vain.</summary>
-    public Action GivenUp { get; set; } = () => { };
+    /// <summary>Whether the node holds any key.</summary>
+    public bool HasKeys => _host.HasKeys;
 
     /// <summary>Whether an answer given now would tell of something that no majority has, or that another master may have changed.</summary>
     public bool HoldsReplies => _leadership is { } leadership && !(leadership.HasCommitted(_history.Offset) && HoldsLease(leadership));
@@ -102,15 +96,12 @@ internal sealed class ShardQuorum : IReplyQuorum
     public long NextEpoch => IsOn ? Standing.Epoch + 1 : 0;
 
     /// <summary>What the sentinels are told; null: there is no quorum.</summary>
-    public QuorumReport? Report => !IsOn ? null : new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared)
+    public QuorumReport? Report => !IsOn ? null : new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared.Names)
     {
-        IsLoading = !Content().IsLoaded,
-        HasUnmarkedKeys = Standing.Epoch == 0 && Content().HasKeys,
+        IsLoading = !_isLoaded,
+        HasUnmarkedKeys = Standing.Epoch == 0 && HasKeys,
         IsCutOff = _leadership is { IsCutOff: true },
     };
-
-    /// <summary>Tells whether the node has loaded its files, and whether it holds any key.</summary>
-    public Func<(bool IsLoaded, bool HasKeys)> Content { get; set; } = () => (true, false);
 
     /// <summary>For INFO; null: there is no quorum.</summary>
     public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())
@@ -141,39 +132,19 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
     public string? Declare(string nodes)
     {
-        var declared = new List<string>();
-        foreach (var word in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        {
-            if (!HostPort.TryParse(word, out var node))
-                return $"'{word}' is not host:port";
-            if (declared.Contains(node.ToString()))
-                return $"{node} is there twice";
-            declared.Add(node.ToString());
-        }
-
-        if (IsOn != declared.Count > 0)
-            return $"a quorum is turned {(IsOn ? "off" : "on")} by akkakv.replication.quorum.nodes and a restart of all data nodes";
-        if (declared.Count < _settings.NodesMin && IsOn)
-            return string.Create(CultureInfo.InvariantCulture, $"at least {_settings.NodesMin} data nodes must count (akkakv.replication.quorum.min-nodes)");
-        _declared = declared;
-        _leadership?.Declare(declared);
+        if (_declared.Change(nodes) is { } problem)
+            return problem;
+        _leadership?.Declare(_declared.Names);
         return null;
     }
 
-    /// <summary>Connects it with the lease, and reads what the node's directory says.</summary>
-    public void Attach(Fence? fence, ILoggingAdapter log)
+    /// <summary>The node starts. Without a quorum it removes quorum.json, whose claims would not stay true.</summary>
+    public void Start()
     {
-        (_fence, _log) = (fence, log);
-        if (!IsOn)
-        {
-            // What was true when there was one last is not from now on.
-            if (_file.Exists)
-                _file.Remove();
-            return;
-        }
-
-        _journal = new StandingJournal(Standing, _history, _file, _machine.Disk.BootId, _text, log);
-        _journal.Begin();
+        if (_journal is { } journal)
+            journal.Begin();
+        else if (_file.Exists)
+            _file.Remove();
     }
 
     /// <summary>Whether the node last ran as a member since this machine started.</summary>
@@ -190,7 +161,11 @@ internal sealed class ShardQuorum : IReplyQuorum
     }
 
     /// <summary>The node has loaded its data.</summary>
-    public void Loaded() => _journal?.Loaded();
+    public void Loaded()
+    {
+        _journal?.Loaded();
+        _isLoaded = true;
+    }
 
     /// <summary>The keyspace's turn ends.</summary>
     /// <param name="offset">Up to here the append-only file has everything; null: there is none.</param>
@@ -207,9 +182,9 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (!IsBlocked)
             _leadership?.Count(_kept ?? _history.Offset);
         if (_leadership is not null)
-            GivenUp();
+            _host.LeadershipEnded();
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
-        _leadership = IsOn && isMaster ? new QuorumLeadership(Standing, KeepsMembers && Standing.IsOn ? Standing.Members : _declared) : null;
+        _leadership = IsOn && isMaster ? new QuorumLeadership(Standing, _keepsMembers && Standing.IsOn ? Standing.Members : _declared.Names) : null;
         if (isMaster)
             Standing.BecomeMaster(_history.Offset);
     }
@@ -267,7 +242,7 @@ internal sealed class ShardQuorum : IReplyQuorum
             return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotYet;
         if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.Hear(member, Now) is { } confirmed)
             _log.Warning("{0}", StandingText.Regressed(member.Name, confirmed, member.Position.Offset));
-        leadership.HasKeys = Content().HasKeys;
+        leadership.HasKeys = HasKeys;
         leadership.Hear(handshake, decision, _history.Offset);
         Advance();
         return leadership.Admits(handshake, decision) ? null : QuorumLeadership.NotYet;
@@ -342,37 +317,13 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void Cron()
     {
         _journal?.Retry(Now);
-        WatchTrouble();
-        _watch.Look(Content().IsLoaded ? _leadership : null, _fence, _log, Now);
-        if (_leadership is not { IsMarked: false, Superior: { } superior } || Now - _madeRoomAt < MakeRoomEveryMs)
-            return;
-        _madeRoomAt = Now;
-        if (superior != _superior)
-            _log.Warning("{0} has more than this master, which gives its role away", superior);
-        _superior = superior;
-        _fence?.MakeRoom();
+        _replacement.LookAtProblem(_leadership is null ? null : Problem, IsBlocked, Now);
+        _watch.Look(_isLoaded ? _leadership : null, _fence, _log, Now);
+        _replacement.LookForSuperior(_leadership, Now);
     }
 
     /// <summary>The node ends, and its disk has everything up to here.</summary>
     public void Ended(int streamDatabase) => _journal?.Ended(streamDatabase);
-
-    private void WatchTrouble()
-    {
-        if (_leadership is null || Problem is not { } problem)
-        {
-            (_troubledSince, _loggedProblem) = (null, null);
-            return;
-        }
-
-        if (Now - (_troubledSince ??= Now) < TroubleMs)
-            return;
-        _troubledSince = Now;
-        if (problem != _loggedProblem)
-            _log.Warning("This master {0}.{1}", problem, IsBlocked ? " It asks the sentinels to promote another node." : "");
-        _loggedProblem = problem;
-        if (IsBlocked)
-            _fence?.MakeRoom();
-    }
 
     private void Append(QuorumLeadership leadership, QuorumMark mark)
     {
@@ -386,6 +337,6 @@ internal sealed class ShardQuorum : IReplyQuorum
         _log.Info("This master has everything that a majority of {0} data nodes has, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
         // The next turn lets the requests go on that wait for this.
-        _fence?.RightChanged();
+        _fence?.NotifyRightChanged();
     }
 }

@@ -1,0 +1,25 @@
+using Akka.Actor;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Node;
+
+namespace AkkaKv.Actors.ReplicaLinks;
+
+/// <summary>Starts the actors of replication as children of the actor with this context.</summary>
+internal sealed class ReplicationActors(IActorContext parent) : IReplicationActors
+{
+    /// <inheritdoc/>
+    public IMailbox Keyspace { get; } = parent.Self.AsMailbox();
+
+    /// <inheritdoc/>
+    public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore) => parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)), "upstream").AsMailbox();
+
+    /// <inheritdoc/>
+    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) => new Child(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
+
+    private sealed class Child(IActorContext parent, IActorRef actor) : IReplicaMailbox
+    {
+        public void Post(object message) => actor.Tell(message, ActorRefs.NoSender);
+
+        public void Stop() => parent.Stop(actor);
+    }
+}
