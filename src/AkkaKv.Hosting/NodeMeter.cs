@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net;
-using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
 
 namespace AkkaKv.Hosting;
@@ -13,13 +12,13 @@ internal sealed class NodeMeter : IDisposable
 
     private readonly Meter _meter = new("AkkaKv");
     private readonly Lock _gate = new();
-    private readonly INodeHost _node;
+    private readonly NodeQueries _node;
     private readonly KeyValuePair<string, object?>[] _tags;
     private InfoLines? _info;
     private long _lookedAt;
 
     /// <summary>Begins to offer the metrics of a node; its address tells it from others of the process.</summary>
-    public NodeMeter(INodeHost node, IPEndPoint endPoint)
+    public NodeMeter(NodeQueries node, IPEndPoint endPoint)
     {
         _node = node;
         _tags = [new("server.address", endPoint.Address.ToString()), new("server.port", endPoint.Port)];

@@ -22,7 +22,7 @@ internal sealed class RunningNode
         _files = files;
         _log = log;
         EndPoint = Reachable(host.EndPoint!);
-        _meter = new NodeMeter(host, EndPoint);
+        _meter = new NodeMeter(host.Queries, EndPoint);
         _ended = WatchAsync();
     }
 
@@ -53,7 +53,7 @@ internal sealed class RunningNode
             files = NodeFiles.Open(options, port, log);
             var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka);
             Task start = host.StartAsync();
-            // Not before: a host that has nothing to stop yet would go on starting. Its data may take long to load.
+            // Its data may take long to load.
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
                 await start.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
@@ -69,7 +69,7 @@ internal sealed class RunningNode
     }
 
     /// <summary>What the node is doing now.</summary>
-    public Task<NodeReport> InspectAsync() => _host.InspectAsync();
+    public Task<NodeReport> InspectAsync() => _host.Queries.InspectAsync();
 
     /// <summary>Why the node cannot serve clients now, or null.</summary>
     public async Task<string?> FindProblemAsync() => HasStopped ? "has stopped" : NodeHealth.Problem(await InspectAsync().ConfigureAwait(false));

@@ -12,7 +12,7 @@ namespace AkkaKv.Actors.Cluster;
 /// <c>/user/seeds</c>: notices that this node was removed from its cluster, or that there are two clusters. Akka's membership mends neither. So the node asks seed nodes and sentinels whether it is a
 /// member in their view; they answer only if it is not.
 /// </summary>
-/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and the <see cref="ClusterHost"/> joins again.</remarks>
+/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.Rejoining"/> joins again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
     /// <summary>Answers before an operator is told: the other node should have come over by then.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Carries the actor system's log events to the process's log.</summary>
 internal sealed class LogForwarder : HandlerActor
 {
-    /// <summary>Creates it; see <see cref="LogForwarding.Start"/>.</summary>
+    /// <summary>Creates it; it must then be subscribed to the log events.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
 
     private static void Forward(ILoggerFactory loggers, LogEvent e)

@@ -1,36 +1,21 @@
-using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Network;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Opens a node's ports, and names the setting if one cannot be opened.</summary>
+/// <summary>Names the setting of a port that cannot be opened.</summary>
 internal static class PortOpening
 {
-    /// <summary>To open a port takes no time; to get a processor for it may, where everything starts at once.</summary>
-    private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
-
-    /// <summary>Has an actor open its port, and returns where it listens.</summary>
-    /// <param name="listener">The actor.</param>
-    /// <param name="section">The path of its settings.</param>
-    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
-    public static async Task<IPEndPoint?> ListenAsync(IActorRef listener, string section)
+    /// <summary>Turns an actor's failure to listen into a <see cref="NodeStartException"/>. A defect is returned as it is.</summary>
+    /// <param name="error">The failure.</param>
+    /// <param name="section">The path of the actor's settings.</param>
+    public static Exception NameSetting(Exception error, string section)
     {
-        try
-        {
-            return (await listener.Ask<Listening>(Listen.Instance, ListenTimeout).ConfigureAwait(false)).EndPoint;
-        }
-        catch (Exception e) when (Find<PortException>(e) is { } problem)
-        {
-            throw new NodeStartException($"{section}.{problem.Setting}: cannot listen on {new HostPort(problem.Host, problem.Port)}: {Explain((SocketException)problem.InnerException!)}", e);
-        }
-        catch (Exception e) when (Find<UnixSocketException>(e) is { } problem)
-        {
-            throw new NodeStartException($"{section}.unix-socket: {problem.Message}", e);
-        }
+        if (Find<PortException>(error) is { } port)
+            return new NodeStartException($"{section}.{port.Setting}: cannot listen on {new HostPort(port.Host, port.Port)}: {Explain((SocketException)port.InnerException!)}", error);
+        return Find<UnixSocketException>(error) is { } unix ? new NodeStartException($"{section}.unix-socket: {unix.Message}", error) : error;
     }
 
     /// <summary>Creates the actor system that opens the cluster port.</summary>

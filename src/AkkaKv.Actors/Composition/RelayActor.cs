@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Stands in the local actor system for an actor of the <see cref="ClusterHost"/>, which is replaced when the node rejoins. Messages in between are lost, as they may be on the network.</summary>
+/// <summary>Stands in the local actor system for an actor of the <see cref="ClusterActors"/>, which is replaced when the node rejoins. Messages in between are lost, as they may be on the network.</summary>
 /// <param name="target">The present actor.</param>
 internal sealed class RelayActor(Func<IActorRef> target) : UntypedActor
 {

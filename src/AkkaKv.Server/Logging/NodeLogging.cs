@@ -10,7 +10,7 @@ namespace AkkaKv.Server.Logging;
 internal static class NodeLogging
 {
     /// <summary>The category of what the process says of itself.</summary>
-    public const string ProcessCategory = "AkkaKv";
+    public const string ProcessCategory = NodeProcess.LogCategory;
 
     /// <summary>Creates the loggers of a node. Disposing the factory writes what is still queued.</summary>
     public static ILoggerFactory Create(LogSettings settings)

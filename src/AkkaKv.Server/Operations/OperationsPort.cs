@@ -15,7 +15,7 @@ internal static class OperationsPort
 
     /// <summary>Opens the port of a node, which need not have started yet; null if its settings have none.</summary>
     /// <exception cref="NodeStartException">It cannot be opened.</exception>
-    public static HttpPort? Open(NodeSettings settings, INodeHost node)
+    public static HttpPort? Open(NodeSettings settings, NodeQueries node)
     {
         HttpSettings http = settings.Http;
         if (http.Port == 0)
@@ -30,7 +30,7 @@ internal static class OperationsPort
         }
     }
 
-    private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, INodeHost node)
+    private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, NodeQueries node)
     {
         switch (path)
         {

@@ -1,0 +1,45 @@
+using System.Net;
+using Akka.Actor;
+using AkkaKv.Actors.Gateway;
+using AkkaKv.Node;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Sends the life cycle's requests to the actors of one actor system, and brings their answers back to its queue.</summary>
+internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
+{
+    /// <summary>Opening a port takes no time, but getting a processor for it may when many nodes start at once.</summary>
+    private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>Sends a request. No answer comes if the actor is gone.</summary>
+    public void Send<TAnswer>(IActorRef actor, object request, Action<TAnswer> answered) =>
+        actor.Tell(request, new ReplyRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
+
+    /// <summary>Has an actor open its port.</summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="section">The path of its settings, for the error message.</param>
+    /// <param name="listening">Receives the address at which it listens.</param>
+    /// <param name="failed">Called if the port cannot be opened, or if <paramref name="listening"/> throws.</param>
+    public void OpenPort(IActorRef actor, string section, Action<IPEndPoint?> listening, Action<Exception> failed)
+    {
+        var timer = queue.PostAfter(ListenTimeout, () => failed(new TimeoutException($"{section}: the port was not opened within {ListenTimeout.TotalMinutes:0} minutes")));
+        Send<object>(actor, Listen.Instance, answer =>
+        {
+            timer.Dispose();
+            if (answer is Status.Failure failure)
+            {
+                failed(PortOpening.NameSetting(failure.Cause, section));
+                return;
+            }
+
+            try
+            {
+                listening(((Listening)answer).EndPoint);
+            }
+            catch (Exception e)
+            {
+                failed(e);
+            }
+        });
+    }
+}

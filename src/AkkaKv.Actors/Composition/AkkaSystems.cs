@@ -1,0 +1,61 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Event;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>The actor systems of a real node, with threads, Akka.Remote and Akka.Cluster.</summary>
+/// <param name="akka">The user's own settings of Akka, which override ours.</param>
+/// <param name="loggers">Where the node's log goes.</param>
+public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSystems
+{
+    /// <inheritdoc/>
+    public ActorSystem CreateLocal(NodeSettings settings) => ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
+
+    /// <inheritdoc/>
+    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory)
+    {
+        var cluster = settings.Cluster;
+        var config = ActorSystemConfiguration.Clustered(settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []]);
+
+        // With a setup Akka looks for an app.config although it has been given its settings, which takes a tenth of the start time.
+        return ForwardLog(PortOpening.OpenClusterPort(cluster, () => cluster.Tls
+            ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls)))
+            : ActorSystem.Create(cluster.Name, config)));
+    }
+
+    /// <inheritdoc/>
+    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory)
+    {
+        cluster.ActorOf(Props.Create(() => new AssociationReports()), "associations");
+        cluster.ActorOf(Props.Create(() => new DowningActor()), "downing");
+        cluster.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembersOf(settings), memory)), "seeds");
+    }
+
+    /// <inheritdoc/>
+    public void WarmUp(ActorSystem local, NodeSettings settings) => local.ActorOf(AttachRehearsal.Props(settings.StateDirectory), "rehearsal");
+
+    /// <inheritdoc/>
+    public void Watch(ActorSystem system, Action ended) => _ = system.WhenTerminated.ContinueWith(_ => ended(), TaskScheduler.Default);
+
+    /// <inheritdoc/>
+    public void Terminate(ActorSystem system, Action terminated) => _ = system.Terminate().ContinueWith(_ => terminated(), TaskScheduler.Default);
+
+    /// <summary>Only a seed node could found a second cluster.</summary>
+    private static FormerMembers? FormerMembersOf(NodeSettings settings) =>
+        settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new FormerMembers(SystemDisk.Instance, settings.StateDirectory) : null;
+
+    private ActorSystem ForwardLog(ActorSystem system)
+    {
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
+        return system;
+    }
+}

@@ -1,0 +1,167 @@
+using System.Net;
+using Akka;
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Actors.Node;
+using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>The actors that talk to other nodes. They have an actor system of their own, which <see cref="Rejoining"/> replaces whenever it ends. A sentinel then starts again from its file.</summary>
+internal sealed class ClusterActors : IClusterParts
+{
+    private readonly NodeContext _context;
+    private readonly TlsContext _tls;
+    private readonly ActorSystem _local;
+    private readonly Rejoining _rejoining;
+    private readonly RejoinMemory _memory = new();
+    private LocalActors _localActors = new(ActorRefs.Nobody, null, ActorRefs.Nobody);
+    private (AskToLeave Request, Action<LeaveVerdict> Answered)? _leaving;
+    private volatile ActorSystem _system;
+    private volatile IActorRef _node = ActorRefs.Nobody;
+    private volatile IActorRef _place = ActorRefs.Nobody;
+    private volatile IActorRef _sentinel = ActorRefs.Nobody;
+    private IActorRef _lease = ActorRefs.Nobody;
+
+    /// <summary>Opens the cluster port and begins to join.</summary>
+    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    public ClusterActors(NodeContext context, TlsContext tls, ActorSystem local)
+    {
+        (_context, _tls, _local) = (context, tls, local);
+        _rejoining = new Rejoining(this, context.Queue, new ActorLog(local.EventStream, nameof(ClusterActors), typeof(ClusterActors)).AsLog());
+        _system = CreateSystem();
+        local.ActorOf(RelayActor.Props(() => _node), "node");
+        local.ActorOf(RelayActor.Props(() => _place), "place");
+        local.ActorOf(LogLevelActor.Props(level => _system.EventStream.SetLogLevel(level)), "log-level");
+    }
+
+    /// <summary>The current <see cref="NodeActor"/>. Safe from any thread.</summary>
+    public IActorRef Node => _node;
+
+    /// <summary>The current <see cref="SentinelActor"/>, if the node has one. Safe from any thread.</summary>
+    public IActorRef Sentinel => _sentinel;
+
+    /// <summary>Whether the node has a <see cref="LeaseActor"/>.</summary>
+    public bool HasLease => !_lease.IsNobody();
+
+    private NodeSettings Settings => _context.Settings;
+
+    private ActorRequests Requests => new(_system, _context.Queue);
+
+    /// <summary>Starts the actors and keeps them running until <see cref="Stop"/>.</summary>
+    /// <param name="localActors">The actors that they work for.</param>
+    /// <param name="started">Receives the sentinel's address, if there is one.</param>
+    /// <param name="failed">The sentinel cannot run as configured.</param>
+    public void Start(LocalActors localActors, Action<IPEndPoint?> started, Action<Exception> failed)
+    {
+        _localActors = localActors;
+        StartActors(
+            endPoint =>
+            {
+                _rejoining.Start();
+                started(endPoint);
+            },
+            failed);
+    }
+
+    /// <inheritdoc cref="INodeParts.AskToLeave"/>
+    public void AskToLeave(Action<LeaveVerdict> answered)
+    {
+        if (_place.IsNobody())
+        {
+            answered(LeaveVerdict.Go);
+            return;
+        }
+
+        _leaving = (new AskToLeave(_context.Machine.Clock.MonotonicMs), answered);
+        SendLeaveRequest();
+    }
+
+    /// <inheritdoc cref="INodeParts.HandOver"/>
+    public void HandOver(Action done) => Requests.Send<Done>(_lease, Fencing.HandOver.Instance, _ => done());
+
+    /// <inheritdoc cref="Rejoining.Stop"/>
+    public void Stop(Action terminated) => _rejoining.Stop(terminated);
+
+    void IClusterParts.Recreate(Action<Exception> failed)
+    {
+        _system = CreateSystem();
+        StartActors(_ => SendLeaveRequest(), failed);
+    }
+
+    void IClusterParts.Watch(Action ended) => _context.Systems.Watch(_system, () => _context.Queue.Post(ended));
+
+    void IClusterParts.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
+
+    /// <summary>The request is lost with its actor if the node rejoins meanwhile, so each new actor gets it again.</summary>
+    private void SendLeaveRequest()
+    {
+        if (_leaving is not var (request, answered))
+            return;
+        Requests.Send<LeaveVerdict>(_place, request, verdict =>
+        {
+            if (_leaving is null)
+                return;
+            _leaving = null;
+            answered(verdict);
+        });
+    }
+
+    private ActorSystem CreateSystem()
+    {
+        var system = _context.Systems.CreateCluster(Settings, _tls, _memory);
+        system.RunOn(_context.Machine);
+        system.EventStream.SetLogLevel(_local.EventStream.LogLevel);
+        return system;
+    }
+
+    private void StartActors(Action<IPEndPoint?> started, Action<Exception> failed)
+    {
+        var system = _system;
+        if (_localActors.Fence is { } fence)
+            _lease = system.ActorOf(LeaseActor.Props(Settings, fence), "lease");
+        if (!Settings.Has(RoleSet.Sentinel))
+        {
+            Finish(null);
+            return;
+        }
+
+        _sentinel = system.ActorOf(SentinelActor.Props(_context.Machine, Settings, _tls, new TrafficCounters(), _context.Control.Stop), "sentinel");
+        Requests.OpenPort(_sentinel, "akkakv.sentinel", Finish, failed);
+
+        void Finish(IPEndPoint? sentinelEndPoint)
+        {
+            StartMember(system);
+            started(sentinelEndPoint);
+        }
+    }
+
+    private void StartMember(ActorSystem system)
+    {
+        var (keyspace, _, router) = _localActors;
+        _context.Systems.StartMembershipActors(system, Settings, _memory);
+        if (Settings.FoundShards is { } found && Settings.Has(RoleSet.Data))
+            _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
+        _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings), keyspace, _sentinel, router, Settings, _memory), "node");
+        if (Settings.Has(RoleSet.Data))
+            system.ActorOf(PulseActor.Props(Settings, keyspace), "pulse");
+    }
+
+    private static NodeAnnouncement Announcement(NodeSettings settings)
+    {
+        var (host, port) =
+            settings.Has(RoleSet.Data) ? (settings.Gateway.ReachableHost, settings.Gateway.ReachablePort)
+            : settings.Has(RoleSet.Sentinel) ? (settings.Sentinel.ReachableHost, settings.Sentinel.ReachablePort)
+            : (settings.Router.ReachableHost, settings.Router.Port != 0 ? settings.Router.Port : settings.Router.TlsPort);
+        var id = settings.Has(RoleSet.Sentinel) ? SentinelIds.Of(settings.Cluster.Name, settings.Name) : "";
+        return !settings.HasShards
+            ? new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, "")
+            : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { Knows = 0 };
+    }
+}

@@ -1,0 +1,29 @@
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Network.Tls;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Creates and ends a node's actor systems. It holds all that the simulator does differently with Akka. Callbacks may come on any thread.</summary>
+public interface IActorSystems
+{
+    /// <summary>Creates the actor system that lives as long as the node, and connects it to the log.</summary>
+    ActorSystem CreateLocal(NodeSettings settings);
+
+    /// <summary>Creates an actor system that opens the cluster port and begins to join, and connects it to the log.</summary>
+    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory);
+
+    /// <summary>Starts the actors that only serve Akka.Cluster.</summary>
+    void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory);
+
+    /// <summary>Has code compiled that a data node will need in a hurry. Called once its data are loaded.</summary>
+    void WarmUp(ActorSystem local, NodeSettings settings);
+
+    /// <summary>Calls back when the actor system has ended for any reason, also if it has ended already.</summary>
+    void Watch(ActorSystem system, Action ended);
+
+    /// <summary>Ends the actor system and calls back, also if it has ended already.</summary>
+    void Terminate(ActorSystem system, Action terminated);
+}

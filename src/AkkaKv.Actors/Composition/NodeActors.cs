@@ -1,0 +1,207 @@
+using System.Net;
+using Akka.Actor;
+using AkkaKv.Actors.DataNode;
+using AkkaKv.Actors.Durability;
+using AkkaKv.Actors.Gateway;
+using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Actors.Router;
+using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Composes a node from its settings: a local actor system with the data and the router, and in a cluster the <see cref="ClusterActors"/> beside it.</summary>
+internal sealed class NodeActors(NodeContext context) : INodeParts
+{
+    private readonly NodeSettings _settings = context.Settings;
+    private ActorSystem? _system;
+    private volatile ClusterActors? _cluster;
+    private IActorRef _sentinel = ActorRefs.Nobody;
+    private Fence? _fence;
+
+    /// <summary>Where clients of the node's first role connect to; null before it listens.</summary>
+    public IPEndPoint? EndPoint { get; private set; }
+
+    /// <summary>Whether all actors have been started. From then on any thread may read the references to them.</summary>
+    public bool AreStarted
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The keyspace, if the node has one.</summary>
+    public IActorRef Keyspace { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>The router, if the node has one.</summary>
+    public IActorRef Router { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>The current sentinel, if the node has one.</summary>
+    public IActorRef Sentinel => _cluster?.Sentinel ?? _sentinel;
+
+    /// <summary>The current node actor, if the node is in a cluster.</summary>
+    public IActorRef Node => _cluster?.Node ?? ActorRefs.Nobody;
+
+    /// <inheritdoc/>
+    public ILog Log => new ActorLog(Local.EventStream, nameof(NodeHost), typeof(NodeHost)).AsLog();
+
+    /// <inheritdoc/>
+    public bool HasData => !Keyspace.IsNobody();
+
+    /// <inheritdoc/>
+    public bool HasLease => _cluster is { HasLease: true };
+
+    private ActorSystem Local => _system ?? throw new InvalidOperationException("The node has not been started.");
+
+    private ActorRequests Requests => new(Local, context.Queue);
+
+    /// <inheritdoc/>
+    public void Start(Action listening, Action<Exception> failed)
+    {
+        var tls = LoadTls();
+        _system = context.Systems.CreateLocal(_settings);
+        _system.RunOn(context.Machine);
+        context.Systems.Watch(_system, context.Control.OnActorsEnded);
+        tls.Failed = reason => Log.Debug("A TLS handshake failed: {0}", reason);
+        if (_settings.Cluster.Enabled)
+            _cluster = new ClusterActors(context, tls, _system);
+        StartData(tls, () => StartRouter(tls, () => StartClusterOrSentinel(tls, Finish, failed), failed), failed);
+
+        void Finish()
+        {
+            AreStarted = true;
+            listening();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void AwaitData(Action loaded, Action<Exception> failed)
+    {
+        if (!HasData)
+        {
+            loaded();
+            return;
+        }
+
+        Requests.Send<object>(Keyspace, DataNode.AwaitData.Instance, answer =>
+        {
+            if (answer is Status.Failure failure)
+                failed(failure.Cause);
+            else
+                loaded();
+        });
+    }
+
+    /// <inheritdoc/>
+    public void WarmUp()
+    {
+        if (HasData)
+            context.Systems.WarmUp(Local, _settings);
+    }
+
+    /// <inheritdoc/>
+    public void AskToLeave(Action<LeaveVerdict> answered)
+    {
+        if (_cluster is { } cluster)
+            cluster.AskToLeave(answered);
+        else
+            answered(LeaveVerdict.Go);
+    }
+
+    /// <inheritdoc/>
+    public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, HasSuccessor.Instance, answered);
+
+    /// <inheritdoc/>
+    public void HandOver(Action done) => _cluster?.HandOver(done);
+
+    /// <inheritdoc/>
+    public void Save(PrepareStop how, Action<StopAnswer> answered) => Requests.Send(Keyspace, how, answered);
+
+    /// <inheritdoc/>
+    public void Terminate(Action terminated)
+    {
+        if (_system is not { } system)
+            terminated();
+        else if (_cluster is { } cluster)
+            cluster.Stop(() => TerminateLocal(system, terminated));
+        else
+            TerminateLocal(system, terminated);
+    }
+
+    private void TerminateLocal(ActorSystem system, Action terminated) => context.Systems.Terminate(system, () => context.Queue.Post(terminated));
+
+    private void StartData(TlsContext tls, Action next, Action<Exception> failed)
+    {
+        if (!_settings.Has(RoleSet.Data))
+        {
+            next();
+            return;
+        }
+
+        _fence = _settings.Cluster.Enabled && _settings.Replication.Fencing ? new Fence(context.Machine.Clock) : null;
+        var traffic = new TrafficCounters();
+        var desk = new BusyDesk(context.Machine.Clock);
+        var inForce = EngineConfiguration.Of(_settings);
+        inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
+        Keyspace = Local.ActorOf(
+            KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
+        var gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, desk), "gateway");
+        Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
+    }
+
+    private void StartRouter(TlsContext tls, Action next, Action<Exception> failed)
+    {
+        if (!_settings.Has(RoleSet.Gateway))
+        {
+            next();
+            return;
+        }
+
+        var maxClients = OpenFileLimit.FitAtStart(context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
+        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards), "router");
+        Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
+    }
+
+    private void StartClusterOrSentinel(TlsContext tls, Action next, Action<Exception> failed)
+    {
+        if (_cluster is { } cluster)
+        {
+            cluster.Start(new LocalActors(Keyspace, _fence, Router), NoteEndPoint(next), failed);
+        }
+        else if (_settings.Has(RoleSet.Sentinel))
+        {
+            _sentinel = Local.ActorOf(SentinelActor.Props(context.Machine, _settings, tls, new TrafficCounters(), context.Control.Stop), "sentinel");
+            Requests.OpenPort(_sentinel, "akkakv.sentinel", NoteEndPoint(next), failed);
+        }
+        else
+        {
+            next();
+        }
+    }
+
+    private Action<IPEndPoint?> NoteEndPoint(Action next) => endPoint =>
+    {
+        EndPoint ??= endPoint;
+        next();
+    };
+
+    private TlsContext LoadTls()
+    {
+        try
+        {
+            return new TlsContext(_settings.Tls);
+        }
+        catch (TlsFailure) when (_settings is { ConfigFile: not null, UsesTls: false })
+        {
+            // Redis reads its certificates only when it needs them, so old lines that name missing files do no harm.
+            return new TlsContext(new TlsSettings());
+        }
+        catch (TlsFailure failure)
+        {
+            throw new NodeStartException($"akkakv.tls.{failure.Setting}: {failure.Message}", failure);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Configuration.State;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Configuration;
+
+/// <summary>
+/// The process of <c>akkakv node</c>: runs a node, and starts it again with new settings whenever it gets another shard or is put into a cluster.
+/// The methods return at once and are safe from any thread.
+/// </summary>
+internal sealed class NodeProcess : INodeListener
+{
+    /// <summary>The category of the process's own log lines.</summary>
+    public const string LogCategory = "AkkaKv";
+
+    private readonly Machine _machine;
+    private readonly IProcessShell _shell;
+    private readonly SerialQueue _queue;
+    private Life? _life;
+    private bool _wasAskedToStop;
+
+    /// <summary>Creates a process that has not started yet.</summary>
+    public NodeProcess(Machine machine, IProcessShell shell)
+    {
+        (_machine, _shell) = (machine, shell);
+        _queue = new SerialQueue(machine.Workers, Fail);
+    }
+
+    /// <summary>Loads the configuration and starts the node. It must be the first call.</summary>
+    public void Start() => _queue.Post(BeginLife);
+
+    /// <inheritdoc cref="RunningNode.Signal"/>
+    public void Signal(bool isInterrupt) => AskToStop(node => node.Signal(isInterrupt));
+
+    /// <summary>Ends the process, even if data cannot be saved.</summary>
+    public void Stop() => AskToStop(node => node.Stop());
+
+    void INodeListener.OnStarted() => _queue.Post(_shell.OnServing);
+
+    void INodeListener.OnStopRefused(string reason) => Post(life =>
+    {
+        _shell.OnStopRefused();
+        NodeLog.GoesOn(life.Log, life.Settings.Name, reason);
+    });
+
+    void INodeListener.OnStopped(NodeStop outcome) => Post(life => OnStopped(life, outcome));
+
+    private void Post(Action<Life> step) => _queue.Post(() =>
+    {
+        if (_life is { } life)
+            step(life);
+    });
+
+    private void AskToStop(Action<RunningNode> ask) => Post(life =>
+    {
+        _wasAskedToStop = true;
+        NodeLog.Stopping(life.Log, life.Settings.Name);
+        if (life.Node is { } node)
+            ask(node);
+    });
+
+    private void BeginLife()
+    {
+        while (_shell.LoadConfiguration() is { Settings: { } settings } configuration)
+        {
+            _life = new Life(settings, _shell.OpenLog(settings));
+            if (TryStart(_life, configuration))
+                return;
+            EndLife();
+        }
+
+        _shell.OnExited(ProcessExit.WrongConfiguration);
+    }
+
+    /// <summary>Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
+    private bool TryStart(Life life, LoadedConfiguration configuration)
+    {
+        NodeSettings settings = life.Settings;
+        StartRemarks.Write(configuration, life.Log);
+        life.Directory = StateDirectory.Open(_machine, settings);
+        if (life.Directory is null)
+            return false;
+        if (life.Directory.IsShared && settings.AwaitedCluster is null)
+            NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Persistence.FileName);
+        if (Reassignment.TakeFirstShard(_machine.Disk, settings))
+            return false;
+
+        StrayData.Look(_machine.Disk, settings, life.Log);
+        life.Node = new RunningNode(settings, _machine, _shell.CreateActorSystems(configuration, life.Loggers), this);
+        life.OperationsPort = _shell.OpenOperationsPort(settings, life.Node);
+        life.Node.Start();
+        return true;
+    }
+
+    private void OnStopped(Life life, NodeStop outcome)
+    {
+        if (outcome.Failure is { } failure)
+        {
+            Fail(failure);
+        }
+        else if (Reassignment.Record(_machine.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
+        {
+            NodeLog.HasPlace(life.Log, node, shard);
+            EndLife();
+            BeginLife();
+        }
+        else
+        {
+            NodeLog.Stopped(life.Log, life.Settings.Name);
+            Exit(outcome.Unsaved is null ? ProcessExit.Stopped : ProcessExit.DataLost);
+        }
+    }
+
+    private void Fail(Exception error)
+    {
+        if (error is NodeStartException)
+            _shell.ReportError(error.Message);
+        else if (_life is { } life)
+            NodeLog.Failed(life.Log, life.Settings.Name, error);
+        else
+            _shell.ReportError(error.ToString());
+        Exit(ProcessExit.Failed);
+    }
+
+    private void Exit(ProcessExit exit)
+    {
+        EndLife();
+        _shell.OnExited(exit);
+    }
+
+    private void EndLife()
+    {
+        Life? life = _life;
+        _life = null;
+        life?.Dispose();
+    }
+
+    /// <summary>What the process holds for one life of the node, in the order in which it gets it.</summary>
+    private sealed class Life(NodeSettings settings, ILoggerFactory loggers) : IDisposable
+    {
+        public NodeSettings Settings => settings;
+
+        public ILoggerFactory Loggers => loggers;
+
+        public ILogger Log { get; } = loggers.CreateLogger(LogCategory);
+
+        public StateDirectory? Directory { get; set; }
+
+        public RunningNode? Node { get; set; }
+
+        public IDisposable? OperationsPort { get; set; }
+
+        public void Dispose()
+        {
+            OperationsPort?.Dispose();
+            Directory?.Dispose();
+            loggers.Dispose();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Configuration.State;
+
+/// <summary>Writes a node's new shard or cluster to its files between two of its lives, while no actor works in its directory.</summary>
+internal static class Reassignment
+{
+    /// <summary>Records the cluster or the shard for which the node has stopped, and returns their names for the log; null if it stopped for another reason.</summary>
+    public static (string Node, string Shard)? Record(IDisk disk, NodeStop outcome, NodeSettings settings)
+    {
+        if (outcome.Membership is { } membership)
+        {
+            membership.Write(disk, settings.AwaitedCluster!.File);
+            return ($"{membership.Self}", membership.FirstPlace!.Name);
+        }
+
+        if (outcome.PlaceChange is not { } change)
+            return null;
+        new PlaceFile(disk, settings.StateDirectory).Change(change.Place, settings.Persistence);
+
+        // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has removed. A voter stays, because the cluster needs its sentinels.
+        if (change is { Place: null, IsWanted: true } && settings.Membership is { IsVoter: false } left)
+            disk.Delete(left.Path);
+        return (settings.Name, change.Place?.Name ?? "no shard");
+    }
+
+    /// <summary>Moves the shard that a node got when its cluster was founded into its <see cref="PlaceFile"/>; from then on the sentinels decide. Returns false if there is none.</summary>
+    public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
+    {
+        if (settings.Membership is not { FirstPlace: { } place } member)
+            return false;
+        new PlaceFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Persistence);
+        (member with { FirstPlace = null }).Write(disk, member.Path);
+        return true;
+    }
+}
