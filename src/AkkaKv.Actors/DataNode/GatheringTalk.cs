@@ -1,11 +1,10 @@
-using System.Security.Cryptography;
 using System.Text.Json;
-using Akka.Actor;
-using Akka.Event;
-using AkkaKv.Actors.Remoting;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -15,14 +14,14 @@ namespace AkkaKv.Actors.DataNode;
 /// <summary>
 /// What the nodes of a cluster that is put together by hand say to each other, by CLUSTER GATHER at the ports of their clients: until the cluster begins there is no other way between them.
 /// </summary>
-internal sealed class GatheringTalk(ClusterState cluster, IActorRef keyspace, ILoggingAdapter log)
+internal sealed class GatheringTalk(Machine machine, ClusterState cluster, IMailbox keyspace, ILog log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     /// <summary>Whoever has founded the cluster tells the others before it begins itself.</summary>
     private const long TellMs = 1_500;
 
-    private readonly string _secret = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
+    private readonly string _secret = machine.Random.NextHex(32);
     private readonly HashSet<ShardNode> _asked = [];
     private readonly HashSet<ShardNode> _failed = [];
     private long _foundedAt;
@@ -65,10 +64,12 @@ internal sealed class GatheringTalk(ClusterState cluster, IActorRef keyspace, IL
     {
         if (!_asked.Add(other))
             return;
-        var (tls, credentials) = (Tls(), Credentials());
-
-        // Not on the thread of the keyspace: what completes at once would go on there.
-        Task.Run(async () => keyspace.Tell(new GatheringAnswered(this, other, await AskAsync(other, text, tls, credentials).ConfigureAwait(false)), ActorRefs.NoSender));
+        var request = RespRequest.Of(new ConnectRequest(other.Host, other.Port, Tls()), Patience, ["CLUSTER", "GATHER", text]) with
+        {
+            Preamble = RespRequest.Login(Credentials()),
+            TimeoutKind = TimeoutKind.WholeCall,
+        };
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => keyspace.Post(new GatheringAnswered(this, other, outcome.Answer)));
     }
 
     /// <summary>The other node has answered, or cannot be asked.</summary>
@@ -101,28 +102,6 @@ internal sealed class GatheringTalk(ClusterState cluster, IActorRef keyspace, IL
         catch (Exception problem) when (problem is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             log.Warning("{0} is to be a node of this cluster, and says what is not understood: {1}", other, problem.Message);
-        }
-    }
-
-    private static async Task<RespValue?> AskAsync(ShardNode other, string text, TlsContext? tls, (string User, string Password) credentials)
-    {
-        using var deadline = new CancellationTokenSource(Patience);
-        try
-        {
-            using var client = await RespClient.ConnectAsync(new HostPort(other.Host, other.Port), tls, deadline.Token).ConfigureAwait(false);
-            if (credentials.Password.Length > 0)
-            {
-                string[] login = credentials.User.Length > 0 ? ["AUTH", credentials.User, credentials.Password] : ["AUTH", credentials.Password];
-                var reply = await client.CallAsync(deadline.Token, login).ConfigureAwait(false);
-                if (reply.Kind == RespKind.Error)
-                    return reply;
-            }
-
-            return await client.CallAsync(deadline.Token, "CLUSTER", "GATHER", text).ConfigureAwait(false);
-        }
-        catch (Exception problem) when (Connector.IsFailure(problem) || problem is OperationCanceledException or ObjectDisposedException)
-        {
-            return null;
         }
     }
 }

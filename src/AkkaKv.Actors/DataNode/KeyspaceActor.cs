@@ -109,8 +109,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost, IR
         var self = Self;
         if (fence is not null)
             fence.RightChanged += () => self.Tell(LookAtFence.Instance, ActorRefs.NoSender);
-        _server.StartMigration = migration => MigrationTransfer.Begin(migration, traffic, self, _replication.OutgoingTls);
-        _server.StartLateRequest = late => LateRequestTransfer.Begin(late, _replication.Upstream!, _replication.Credentials, _replication.OutgoingTls, self);
+        _server.StartMigration = migration => MigrationTransfer.Begin(_machine, migration, traffic, self.AsMailbox(), _replication.OutgoingTls);
+        _server.StartLateRequest = late => LateRequestTransfer.Begin(_machine, late, _replication.Upstream!, _replication.Credentials, _replication.OutgoingTls, self.AsMailbox());
         _server.SettingsEnd = () => _tlsParameters.Apply(_engine.Settings.Held);
         _role = new RoleAgreement(
             settings.Replication.MasterName,
@@ -441,7 +441,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost, IR
         _mover?.ShardsChanged(isNewMap);
     }
 
-    private GatheringTalk CreateTalk(ClusterState cluster) => new(cluster, Self, _log)
+    private GatheringTalk CreateTalk(ClusterState cluster) => new(_machine, cluster, Self.AsMailbox(), _log.AsLog())
     {
         Tls = () => _replication.OutgoingTls,
         Credentials = () => _replication.Credentials,

@@ -55,7 +55,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = _clock.Nanoseconds;
         var load = _load;
-        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, new MemberInfo(replication.Credentials, replication.OutgoingTls), _log);
+        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, new MemberInfo(context.Machine, replication.Credentials, replication.OutgoingTls), _log);
         context.Machine.Workers.RunLong("loader", () =>
         {
             var error = LoadUnlessAbandoned(load);

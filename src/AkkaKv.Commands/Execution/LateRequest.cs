@@ -7,18 +7,19 @@ namespace AkkaKv.Commands.Execution;
 public sealed class LateRequest
 {
     private readonly CancellationTokenSource _unwanted = new();
+    private readonly List<string[]> _introduction = [];
 
     internal LateRequest(ClientSession session, in Arguments request)
     {
         Session = session;
         if (session.Reply.RespVersion == 3)
         {
-            RequestWriter.Write(Introduction, "HELLO", "3");
+            _introduction.Add(["HELLO", "3"]);
         }
 
         if (session.DatabaseIndex > 0)
         {
-            RequestWriter.Write(Introduction, "SELECT", $"{session.DatabaseIndex}");
+            _introduction.Add(["SELECT", $"{session.DatabaseIndex}"]);
         }
 
         if (session.Transaction is { } transaction)
@@ -36,7 +37,7 @@ public sealed class LateRequest
     }
 
     /// <summary>Makes a connection what the client's own one is. All of it must be accepted before the request is sent.</summary>
-    public OutputBuffer Introduction { get; } = new();
+    public IReadOnlyList<string[]> Introduction => _introduction;
 
     /// <summary>The request, behind the transaction that it ends.</summary>
     public OutputBuffer Request { get; } = new();

@@ -24,7 +24,7 @@ public sealed class LateRequestTests : IDisposable
         HandOver();
 
         LateRequest late = Assert.Single(_passedOn);
-        Assert.Equal(["SELECT 3"], Requests(late.Introduction));
+        Assert.Equal(["SELECT", "3"], Assert.Single(late.Introduction));
         Assert.Equal(["INCR counter"], Requests(late.Request));
         Assert.Null(client.CloseReason);
         Assert.True(_node.Engine.AwaitsSuccessor);

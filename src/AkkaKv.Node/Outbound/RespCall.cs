@@ -1,0 +1,164 @@
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Outbound;
+
+/// <summary>One request to another server, on a connection of its own: connects, logs in, sends, collects the replies and closes. Safe from any thread.</summary>
+internal sealed class RespCall : IReplyListener
+{
+    /// <summary>Silence is found by looking at the byte counts this often per timeout, so it is noticed up to one interval late.</summary>
+    private const int SilenceChecks = 8;
+
+    private readonly Lock _gate = new();
+    private readonly IWorkers _workers;
+    private readonly RespRequest _request;
+    private readonly Action<RespOutcome> _done;
+    private readonly TrafficCounters _traffic;
+    private readonly List<byte[]> _replies = [];
+    private CallConnection? _connection;
+    private IDisposable? _timer;
+    private CallStage _stage;
+    private int _preambleSent;
+    private long _expectedSentBytes;
+    private bool _isOver;
+
+    private RespCall(IWorkers workers, RespRequest request, Action<RespOutcome> done)
+    {
+        (_workers, _request, _done) = (workers, request, done);
+        _traffic = new TrafficCounters(request.Traffic);
+    }
+
+    /// <summary>Starts a call. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.</summary>
+    public static RespCall Start(INetwork network, IWorkers workers, RespRequest request, Action<RespOutcome> done)
+    {
+        var call = new RespCall(workers, request, done);
+        if (request.TimeoutKind == TimeoutKind.WholeCall)
+            call.SetTimer(request.Timeout, call.TimeOut);
+        network.Connect(request.Target, call.OnConnected);
+        return call;
+    }
+
+    /// <summary>Ends the call now. Commands that were not sent yet never will be.</summary>
+    public void Cancel() => End(null);
+
+    void IReplyListener.OnReply(byte[] reply)
+    {
+        OutputBuffer? next = null;
+        CallConnection? connection;
+        lock (_gate)
+        {
+            if (_isOver || _stage is CallStage.Refused or CallStage.Answered)
+                return;
+            connection = _connection;
+            if (_stage == CallStage.Preamble && reply[0] != '-')
+                next = TakeNextOutput();
+            else if (!IsLast(reply))
+                return;
+        }
+
+        if (next is null)
+            End(null);
+        else
+            connection?.Send(next);
+    }
+
+    void IReplyListener.OnClosed() => End(null);
+
+    /// <summary>Keeps a reply, and tells whether it completes the call.</summary>
+    private bool IsLast(byte[] reply)
+    {
+        _replies.Add(reply);
+        if (_stage == CallStage.Preamble)
+            _stage = CallStage.Refused;
+        else if (_replies.Count == _request.ReplyCount)
+            _stage = CallStage.Answered;
+        return _stage is CallStage.Refused or CallStage.Answered;
+    }
+
+    private void OnConnected(ConnectResult result)
+    {
+        if (!result.IsConnected)
+        {
+            End(result.Error);
+            return;
+        }
+
+        CallConnection connection;
+        OutputBuffer first;
+        lock (_gate)
+        {
+            if (_isOver)
+            {
+                result.Socket.Dispose();
+                return;
+            }
+
+            _connection = connection = new CallConnection(result.Socket, _traffic, _request.LineLengthMax, this);
+            first = TakeNextOutput();
+        }
+
+        if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
+            SetTimer(_request.Timeout, TimeOut);
+        else if (_request.TimeoutKind == TimeoutKind.Silence)
+            WatchSilence(bytes: 0, silentFor: TimeSpan.Zero);
+        connection.StartReceiving();
+        connection.Send(first);
+    }
+
+    /// <summary>The stage changes before the bytes leave, so a call that ends in between is never reported as not sent.</summary>
+    private OutputBuffer TakeNextOutput()
+    {
+        var output = new OutputBuffer();
+        _stage = _preambleSent < _request.Preamble.Count ? CallStage.Preamble : CallStage.Sending;
+        if (_stage == CallStage.Preamble)
+            RequestWriter.Write(output, _request.Preamble[_preambleSent++]);
+        else
+            _request.Commands.MoveTo(output);
+        _expectedSentBytes += output.Length;
+        return output;
+    }
+
+    private void WatchSilence(long bytes, TimeSpan silentFor)
+    {
+        var interval = TimeSpan.FromMilliseconds(Math.Ceiling(_request.Timeout.TotalMilliseconds / SilenceChecks));
+        SetTimer(interval, () =>
+        {
+            var now = _traffic.Sent + _traffic.Received;
+            if (now != bytes)
+                WatchSilence(now, TimeSpan.Zero);
+            else if (silentFor + interval < _request.Timeout)
+                WatchSilence(bytes, silentFor + interval);
+            else
+                TimeOut();
+        });
+    }
+
+    private void SetTimer(TimeSpan delay, Action elapsed)
+    {
+        lock (_gate)
+        {
+            if (!_isOver)
+                _timer = _workers.RunAfter(delay, elapsed);
+        }
+    }
+
+    private void TimeOut() => End(new TimeoutException());
+
+    private void End(Exception? error)
+    {
+        lock (_gate)
+        {
+            if (_isOver)
+                return;
+            _isOver = true;
+            if (_stage == CallStage.Sending && _traffic.Sent >= _expectedSentBytes)
+                _stage = CallStage.Receiving;
+        }
+
+        _timer?.Dispose();
+        _connection?.Close();
+        _request.Commands.Clear();
+        _done(new RespOutcome(_stage, _replies, error));
+    }
+}
