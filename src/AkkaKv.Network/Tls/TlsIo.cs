@@ -75,7 +75,7 @@ internal sealed class TlsIo : SocketIo
     public override bool TryWait()
     {
         // A read of nothing completes when there is something to read.
-        var arriving = _stream.ReadAsync(Memory<byte>.Empty).ConfigureAwait(false).GetAwaiter();
+        var arriving = BeginRead(Memory<byte>.Empty).ConfigureAwait(false).GetAwaiter();
         _isDrained = false;
         if (arriving.IsCompleted)
         {
@@ -91,7 +91,7 @@ internal sealed class TlsIo : SocketIo
     /// <inheritdoc/>
     public override int Receive(Memory<byte> target)
     {
-        var received = _stream.ReadAsync(target).ConfigureAwait(false).GetAwaiter();
+        var received = BeginRead(target).ConfigureAwait(false).GetAwaiter();
         if (received.IsCompleted)
         {
             var result = Result(ref received);
@@ -114,7 +114,7 @@ internal sealed class TlsIo : SocketIo
         if (piece.Length < GatherBelow && !output.IsSingleSegment)
             piece = Gather(output);
         _sendLength = piece.Length;
-        _sending = _stream.WriteAsync(piece).ConfigureAwait(false).GetAwaiter();
+        _sending = BeginWrite(piece).ConfigureAwait(false).GetAwaiter();
         if (_sending.IsCompleted)
             return EndSend();
         _sending.UnsafeOnCompleted(_onSent);
@@ -161,6 +161,32 @@ internal sealed class TlsIo : SocketIo
         catch (Exception e) when (IsEnd(e))
         {
             return Failed;
+        }
+    }
+
+    /// <summary>A stream that another thread has just closed throws at once, not through its task. On a socket's thread that would end the process.</summary>
+    private ValueTask<int> BeginRead(Memory<byte> target)
+    {
+        try
+        {
+            return _stream.ReadAsync(target);
+        }
+        catch (Exception e) when (IsEnd(e))
+        {
+            return ValueTask.FromException<int>(e);
+        }
+    }
+
+    /// <inheritdoc cref="BeginRead"/>
+    private ValueTask BeginWrite(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            return _stream.WriteAsync(bytes);
+        }
+        catch (Exception e) when (IsEnd(e))
+        {
+            return ValueTask.FromException(e);
         }
     }
 

@@ -228,6 +228,31 @@ public sealed class TcpConnectionTests
         Assert.Equal(0, pair.Traffic.Held);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task TLS_that_is_disposed_just_before_a_receive_or_a_send_ends_only_the_connection(bool sends)
+    {
+        using var listener = Pair.Listen();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndPoint!);
+        using var deadline = new CancellationTokenSource(Deadline);
+        var connecting = TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token);
+        await using var peer = new SslStream(new NetworkStream(await listener.AcceptAsync(), ownsSocket: true));
+        await peer.AuthenticateAsServerAsync(Tls.Value.ServerOptions());
+        var session = await connecting;
+        var connection = new EchoConnection(SystemSocket.Outgoing(socket, session), new TrafficCounters());
+
+        // As when another thread closes the connection after this one has found it open.
+        session.Dispose();
+        if (sends)
+            connection.SendMuch(1);
+        else
+            connection.StartReceiving();
+
+        Assert.True(connection.IsClosed);
+    }
+
     /// <summary>How bytes get through the socket.</summary>
     public enum Way
     {
