@@ -6,7 +6,7 @@ namespace AkkaKv.Server;
 /// </summary>
 internal static class SpareThreads
 {
-    /// <summary>Beside one for each processor: the pool tries out whether more get more done, and stands in for a <see cref="Protocol.DedicatedThread"/>.</summary>
+    /// <summary>Beside one for each processor: the pool tries out whether more get more done, and stands in for a thread that <see cref="Platform.SystemWorkers.RunLong"/> cannot start.</summary>
     private const int Spare = 6;
 
     /// <summary>As many as the project file has kept alive.</summary>

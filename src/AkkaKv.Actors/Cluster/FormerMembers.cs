@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Cluster;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -7,20 +6,20 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Cluster;
 
 /// <summary>
-/// The members that a seed node had around it: a file in its own directory. When all seed nodes were killed at once and start again, these lead them back into the cluster that has gone on
-/// without them. Else they would found a second one.
+/// The members that a seed node last knew, in a file in its directory. If all seed nodes are killed at once, these addresses lead them back into the cluster that kept running. Otherwise
+/// they would found a second one.
 /// </summary>
 /// <param name="disk">The disk.</param>
-/// <param name="directory">The directory.</param>
+/// <param name="directory">The node's directory.</param>
 internal sealed class FormerMembers(IDisk disk, string directory)
 {
-    /// <summary>Enough that one of them is still there. All are asked by every seed node that starts.</summary>
+    /// <summary>Enough that one of them is likely still running, and few enough that a starting seed node can ask them all.</summary>
     private const int CountMax = 16;
 
     private readonly StateFile _file = new(disk, directory, "members");
     private string _written = "";
 
-    /// <summary>Reads them; what cannot be read is no reason not to start.</summary>
+    /// <summary>Reads the addresses. An unreadable file counts as empty, because it must not prevent a start.</summary>
     public IReadOnlyList<HostPort> Read()
     {
         try
@@ -33,17 +32,13 @@ internal sealed class FormerMembers(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Writes those who are members now, if they are others than before.</summary>
-    /// <param name="members">All members.</param>
-    /// <param name="isSeed">Whether somebody is asked anyway.</param>
-    /// <exception cref="IOException">It could not be done.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public void Write(IEnumerable<Member> members, Func<Member, bool> isSeed)
+    /// <summary>Stores the addresses if they have changed.</summary>
+    /// <param name="members">The members that are up, without the seed nodes.</param>
+    /// <exception cref="IOException">The disk is full or broken.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public void Write(IEnumerable<HostPort> members)
     {
-        string text = string.Concat(members
-            .Where(member => member.Status == MemberStatus.Up && !isSeed(member))
-            .Take(CountMax)
-            .Select(member => $"{new HostPort(member.Address.Host!, member.Address.Port!.Value)}\n"));
+        string text = string.Concat(members.Take(CountMax).Select(member => $"{member}\n"));
         if (text == _written)
             return;
         _file.Write(Encoding.UTF8.GetBytes(text));

@@ -95,7 +95,9 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     {
         try
         {
-            _formerMembers?.Write(_cluster.State.Members, member => _seeds.Contains(member.Address));
+            _formerMembers?.Write(_cluster.State.Members
+                .Where(member => member.Status == MemberStatus.Up && !_seeds.Contains(member.Address))
+                .Select(member => new HostPort(member.Address.Host!, member.Address.Port!.Value)));
             _isNotingFailing = false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -34,7 +34,7 @@ internal sealed class ClusterMemory
     public ClusterMemory(NodeSettings settings, Machine machine)
     {
         _machine = machine;
-        _file = new ClusterRecordFile(AkkaKv.Node.Machine.Real.Disk, settings.StateDirectory);
+        _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
         _hasShards = settings.HasShards;
         if (settings.Has(RoleSet.Data))

@@ -137,7 +137,7 @@ internal sealed class SentinelMasters(
     public string? Flush() => journal.Write();
 
     /// <inheritdoc/>
-    public bool CanExecute(string path) => ExecutableFiles.Has(AkkaKv.Node.Machine.Real.Disk, path);
+    public bool CanExecute(string path) => ExecutableFiles.Has(machine.Disk, path);
 
     /// <inheritdoc/>
     /// <remarks>As in Redis, the command waits for the name service if names are allowed.</remarks>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Configuration.State;
 
@@ -6,10 +7,10 @@ namespace AkkaKv.Configuration.State;
 internal static class DirectoryOwner
 {
     /// <summary>Why this process may not write a directory that may be missing itself: the nearest one that is there belongs to somebody else; and what a container needs then.</summary>
-    public static string ExplainDenial(string directory)
+    public static string ExplainDenial(IDisk disk, string directory)
     {
         string? found = Path.GetFullPath(directory);
-        while (found is not null && !Directory.Exists(found))
+        while (found is not null && !disk.DirectoryExists(found))
             found = Path.GetDirectoryName(found);
         if (!OperatingSystem.IsLinux() || found is null || Find(found) is not var (user, group) || user == GetUser())
             return "access is denied";

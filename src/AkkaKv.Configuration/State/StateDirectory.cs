@@ -80,7 +80,7 @@ internal sealed class StateDirectory : IDisposable
         }
         catch (UnauthorizedAccessException)
         {
-            throw new NodeStartException($"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwner.ExplainDenial(settings.StateDirectory)}");
+            throw new NodeStartException($"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwner.ExplainDenial(machine.Disk, settings.StateDirectory)}");
         }
         catch (IOException e) when (IsHeld(e))
         {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using AkkaKv.Protocol;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Network.Io;
 
@@ -134,7 +134,7 @@ public sealed unsafe class EpollLoop
         return LinuxCalls.ControlEpoll(_epoll, operation, descriptor, change) == 0;
     }
 
-    private static void Start(Round round) => DedicatedThread.Start("akkakv sockets", round.Run);
+    private static void Start(Round round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
 
     /// <summary>The events that one thread has fetched, and how far it has got with them.</summary>
     private sealed class Round(EpollLoop loop)
