@@ -13,7 +13,17 @@ internal static class SharedHashSeed
 {
     private const int Iterations = 100_000;
 
+    /// <summary>It takes tens of milliseconds, and a node starts again in the same process whenever it gets another shard.</summary>
+    private static Derivation? _last;
+
     /// <summary>The seed for new data.</summary>
-    public static ulong Of(ClusterSettings cluster) => BinaryPrimitives.ReadUInt64BigEndian(
-        Rfc2898DeriveBytes.Pbkdf2(cluster.Secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong)));
+    public static ulong Of(ClusterSettings cluster)
+    {
+        if (_last is { } last && last.Secret == cluster.Secret && last.Name == cluster.Name)
+            return last.Seed;
+        var bytes = Rfc2898DeriveBytes.Pbkdf2(cluster.Secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
+        return (_last = new Derivation(cluster.Secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
+    }
+
+    private sealed record Derivation(string Secret, string Name, ulong Seed);
 }

@@ -36,7 +36,7 @@ internal sealed partial class MutantHunt(int seeds, TextWriter output)
         await BuildAsync(sources, Project);
         string[] themed = theme.Length > 0 ? ["--theme", theme] : [];
         var (code, written) = await sources.RunAsync(
-            RunTimeMax, "dotnet", [$"{Project}/bin/Release/net10.0/AkkaKv.Simulation.dll", .. themed, "--seeds", seeds.ToString(CultureInfo.InvariantCulture), "--until-failure"]);
+            RunTimeMax, "dotnet", [$"{Project}/bin/Release/net10.0/AkkaKv.Simulation.dll", "--models", .. themed, "--seeds", seeds.ToString(CultureInfo.InvariantCulture), "--until-failure"]);
         if (code == -1)
             return ("a world that never ends", "");
         var first = Failure().Matches(written).MinBy(match => long.Parse(match.Groups["seed"].Value, CultureInfo.InvariantCulture));

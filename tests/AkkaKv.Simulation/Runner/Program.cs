@@ -27,6 +27,9 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
+        if (arguments is not ["--models", .. var modelArguments])
+            return ClusterCommand.Run(arguments);
+        arguments = modelArguments;
         WorldTheme? theme = null;
         if (arguments is ["--theme", var name, .. var others] && (theme = WorldTheme.Find(name)) is not null)
             arguments = others;

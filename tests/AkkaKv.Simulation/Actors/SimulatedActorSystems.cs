@@ -1,0 +1,121 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Network.Tls;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Simulation.Actors;
+
+/// <summary>The actor systems of one process: real Akka and the product's configuration of it, without threads and without Akka.Cluster.</summary>
+/// <param name="cluster">The membership that they join.</param>
+/// <param name="threads">Runs their mailboxes and timers.</param>
+/// <param name="uid">Gives each cluster system its number.</param>
+/// <param name="log">Gets their log events.</param>
+internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThreads threads, Func<long> uid, Action<LogEvent> log) : IActorSystems
+{
+    private const long TerminationLookUs = 1_000;
+
+    private static readonly Config Configuration = ConfigurationFactory.ParseString($$"""
+        simulated = "{{typeof(SimulatedDispatcherConfigurator).AssemblyQualifiedName}}"
+        akka.scheduler.implementation = "{{typeof(SimulatedScheduler).AssemblyQualifiedName}}"
+        akka.actor.provider = local
+        akka.actor.default-dispatcher { type = ${simulated}, inline = off }
+        akka.actor.internal-dispatcher { type = ${simulated}, inline = off }
+        akkakv.keyspace-dispatcher { type = ${simulated}, inline = on }
+        akkakv.monitor-dispatcher { type = ${simulated}, inline = on }
+        """).WithFallback(ActorSystemConfiguration.Defaults).WithFallback(ConfigurationFactory.Default());
+
+    private readonly List<Running> _running = [];
+
+    public ActorSystem CreateLocal(NodeSettings settings) => Create(settings).System;
+
+    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory)
+    {
+        var running = Create(settings);
+        var self = new ClusterMember(AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
+        var member = new SimulatedMember(cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Select(AddressOf)], () => Terminate(running.System, () => { }));
+        running.Member = member;
+        running.System.UseMembership(member);
+        cluster.Add(member);
+        return running.System;
+
+        Address AddressOf(HostPort address) => new("akka.tcp", settings.Cluster.Name, address.Host, address.Port);
+    }
+
+    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory)
+    {
+        // They only steer Akka.Cluster, for which SimulatedCluster stands.
+    }
+
+    public void WarmUp(ActorSystem local, NodeSettings settings)
+    {
+        // It only has code compiled.
+    }
+
+    public void Watch(ActorSystem system, Action ended)
+    {
+        if (_running.Find(running => running.System == system) is { } found)
+            found.Ended.Add(ended);
+        else
+            threads.Life.After(0, ended);
+    }
+
+    /// <summary>Stops the guardian as <see cref="ActorSystem.Terminate"/> does in the end; the steps before that are tasks, and concern remoting.</summary>
+    public void Terminate(ActorSystem system, Action terminated)
+    {
+        Watch(system, terminated);
+        if (_running.Find(running => running.System == system) is not { } found)
+            return;
+        found.Member?.OnEnded();
+        found.System.Guardian.Stop();
+        AwaitEnd(found);
+    }
+
+    /// <summary>Begins to stop the actors of a process that is over, so that they free their native memory.</summary>
+    public void Abandon()
+    {
+        _running.ForEach(running => running.System.Guardian.Stop());
+        _running.Clear();
+    }
+
+    private Running Create(NodeSettings settings)
+    {
+        var system = SimulatedScheduler.CreateSystem(settings.Cluster.Name, Configuration, threads);
+        system.EventStream.Subscribe(new LogRef(system.Provider, log), typeof(LogEvent));
+        _running.Add(new Running(system));
+        return _running[^1];
+    }
+
+    private void AwaitEnd(Running running) => threads.Life.After(TerminationLookUs, () =>
+    {
+        if (!running.System.Provider.TerminationTask.IsCompleted)
+        {
+            AwaitEnd(running);
+        }
+        else if (_running.Remove(running))
+        {
+            ((SimulatedScheduler)running.System.Scheduler).Stop();
+            running.Ended.ForEach(ended => ended());
+        }
+    });
+
+    private sealed class Running(ExtendedActorSystem system)
+    {
+        public ExtendedActorSystem System => system;
+
+        public List<Action> Ended { get; } = [];
+
+        public SimulatedMember? Member { get; set; }
+    }
+
+    private sealed class LogRef(IActorRefProvider provider, Action<LogEvent> log) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = provider.RootPath / "log";
+
+        public override IActorRefProvider Provider => provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => log((LogEvent)message);
+    }
+}

@@ -1,0 +1,101 @@
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Actors;
+
+/// <summary>
+/// Stands for Akka.Cluster, which reads the system's clocks and cannot be simulated. Members learn of each other late, remove those that they have not reached for
+/// some seconds, and end when they find that they were removed themselves. The product must be safe whatever the membership says.
+/// </summary>
+internal sealed class SimulatedCluster
+{
+    private const long RoundMs = 200;
+    private const double NewsChance = 0.5;
+    private const long MajorityPatienceMs = 6_000;
+    private const long MinorityPatienceMs = 21_000;
+
+    private readonly Fabric _fabric;
+    private readonly int _sentinels;
+    private readonly List<SimulatedMember> _members = [];
+
+    public SimulatedCluster(Fabric fabric, int sentinels)
+    {
+        (_fabric, _sentinels) = (fabric, sentinels);
+        fabric.Queue.AfterMs(RoundMs, Round);
+    }
+
+    /// <summary>A message was handed to the network.</summary>
+    public event Action<SimulatedMember, object>? Sent;
+
+    /// <summary>Whether a broken link anywhere keeps new members out, as it does in Akka.Cluster until all have seen the same gossip.</summary>
+    public bool NeedsConvergence { get; init; }
+
+    public Fabric Fabric => _fabric;
+
+    public void Add(SimulatedMember member) => _members.Add(member);
+
+    /// <summary>The actor system that listens at a host's cluster port; null: none does.</summary>
+    public SimulatedMember? At(string host)
+    {
+        foreach (var member in _members)
+        {
+            if (member.Host == host && member.IsAlive)
+                return member;
+        }
+        return null;
+    }
+
+    public void Observe(SimulatedMember sender, object message) => Sent?.Invoke(sender, message);
+
+    private void Round()
+    {
+        _fabric.Queue.AfterMs(RoundMs, Round);
+        _members.RemoveAll(member => !member.IsAlive);
+        var running = _members.FindAll(member => !member.Life.IsPaused);
+        while (running.Count > 0)
+        {
+            var side = TakeSide(running);
+            var hasMajority = 2 * side.Count(member => member.Self.Roles.Contains(RoleNames.Sentinel)) > _sentinels;
+            foreach (var member in side.Where(_ => _fabric.Random.Chance(NewsChance)))
+                Gossip(member, side, hasMajority);
+        }
+    }
+
+    /// <summary>Takes the first member out of the list, with all that it reaches directly or through others.</summary>
+    private List<SimulatedMember> TakeSide(List<SimulatedMember> running)
+    {
+        List<SimulatedMember> side = [running[0]];
+        running.RemoveAt(0);
+        for (var next = 0; next < side.Count && running.Count > 0; next++)
+        {
+            var reached = running.FindAll(other => _fabric.IsOpenBothWays(side[next].Host, other.Host, other.Port));
+            running.RemoveAll(reached.Contains);
+            side.AddRange(reached);
+        }
+        return side;
+    }
+
+    private void Gossip(SimulatedMember member, List<SimulatedMember> side, bool hasMajority)
+    {
+        if (member.IsRemoved && side.Exists(other => other != member))
+        {
+            member.End();
+            return;
+        }
+
+        if (!member.HasJoined)
+        {
+            member.HasJoined = !(NeedsConvergence && _fabric.HasRules) && side.Exists(other => member.Seeds.Contains(other.SelfAddress) && (other.HasJoined || other == member));
+            return;
+        }
+
+        var nowMs = _fabric.Queue.NowMs;
+        foreach (var other in side.Where(other => other.HasJoined && !other.IsRemoved))
+            member.Hear(other, nowMs);
+        foreach (var silent in member.SilentSince(nowMs - (hasMajority ? MajorityPatienceMs : MinorityPatienceMs)))
+        {
+            member.Remove(silent);
+            silent.IsRemoved |= hasMajority;
+        }
+    }
+}

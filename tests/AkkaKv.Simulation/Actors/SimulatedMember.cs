@@ -1,0 +1,103 @@
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Actors;
+
+/// <summary>One actor system in the <see cref="SimulatedCluster"/>, and its view of the others.</summary>
+internal sealed class SimulatedMember : IMembership
+{
+    private readonly List<(SimulatedMember Member, long HeardAtMs)> _known = [];
+    private readonly List<IActorRef> _subscribers = [];
+    private readonly SimulatedRemoting _remoting;
+    private readonly Action _end;
+    private bool _hasLeft;
+
+    /// <param name="cluster">The cluster that it joins.</param>
+    /// <param name="system">The actor system.</param>
+    /// <param name="life">Its process.</param>
+    /// <param name="self">Its address and roles.</param>
+    /// <param name="seeds">Where it asks to join.</param>
+    /// <param name="end">Terminates the actor system.</param>
+    public SimulatedMember(SimulatedCluster cluster, ExtendedActorSystem system, Life life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
+    {
+        (System, Life, Self, Seeds, _end) = (system, life, self, seeds, end);
+        _remoting = new SimulatedRemoting(cluster, this);
+    }
+
+    public ExtendedActorSystem System { get; }
+
+    public Life Life { get; }
+
+    public ClusterMember Self { get; }
+
+    public Address SelfAddress => Self.Address;
+
+    public string Host => Self.Address.Host!;
+
+    public int Port => Self.Address.Port!.Value;
+
+    public IReadOnlyList<Address> Seeds { get; }
+
+    public IEnumerable<ClusterMember> Members => _known.Select(known => known.Member.Self);
+
+    public SimulatedRemoting Remoting => _remoting;
+
+    public bool IsAlive => !_hasLeft && !Life.IsOver;
+
+    public bool HasJoined { get; set; }
+
+    /// <summary>The majority has removed it, though it may not know that yet.</summary>
+    public bool IsRemoved { get; set; }
+
+    public IDisposable Subscribe(IActorRef subscriber)
+    {
+        _subscribers.Add(subscriber);
+        foreach (var member in Members.ToList())
+            subscriber.Tell(member, ActorRefs.NoSender);
+        return new Subscription(() => _subscribers.Remove(subscriber));
+    }
+
+    public ICanTell At(Address address, string actorName) =>
+        address.HasLocalScope || address.Equals(SelfAddress) ? _remoting.Local(actorName) : _remoting.Remote(address, actorName);
+
+    /// <summary>Gossip says that a member is there. Its predecessor at the same address is removed first.</summary>
+    public void Hear(SimulatedMember other, long nowMs)
+    {
+        var index = _known.FindIndex(known => known.Member.Host == other.Host);
+        if (index >= 0 && _known[index].Member == other)
+        {
+            _known[index] = (other, nowMs);
+            return;
+        }
+        if (index >= 0)
+            Remove(_known[index].Member);
+        _known.Add((other, nowMs));
+        Publish(other.Self);
+    }
+
+    public List<SimulatedMember> SilentSince(long ms) => [.. _known.Where(known => (known.HeardAtMs < ms || known.Member._hasLeft) && known.Member != this).Select(known => known.Member)];
+
+    public void Remove(SimulatedMember other)
+    {
+        _known.RemoveAll(known => known.Member == other);
+        Publish(other.Self with { Status = ClusterMemberStatus.Removed });
+    }
+
+    /// <summary>The actor system ends by itself.</summary>
+    public void End() => Life.Deliver(_end);
+
+    /// <summary>The actor system has ended in order, so the others need not wait before they remove it.</summary>
+    public void OnEnded() => _hasLeft = true;
+
+    private void Publish(ClusterMember change)
+    {
+        foreach (var subscriber in _subscribers.ToList())
+            subscriber.Tell(change, ActorRefs.NoSender);
+    }
+
+    private sealed class Subscription(Action end) : IDisposable
+    {
+        public void Dispose() => end();
+    }
+}

@@ -1,0 +1,123 @@
+using Akka.Actor;
+using Akka.Serialization;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Actors;
+
+/// <summary>
+/// Stands for Akka.Remote in one actor system. Messages pass through the product's serializers and reach each other system in order, at most once.
+/// They wait some seconds for a broken link, and are lost if it stays broken.
+/// </summary>
+internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMember self)
+{
+    /// <summary>The transport's <c>connection-timeout</c>.</summary>
+    private const long LinkTimeoutUs = 5_000_000;
+
+    private readonly Dictionary<string, Association> _associations = [];
+    private readonly Dictionary<string, ActorSelection> _locals = [];
+    private readonly Dictionary<(Address, string, SimulatedMember?), RemoteRef> _remotes = [];
+    private readonly Queue<Action> _inbox = new();
+
+    /// <summary>An actor of this system, by its path below <c>/user</c>.</summary>
+    public ICanTell Local(string path) => _locals.TryGetValue(path, out var selection) ? selection : _locals[path] = self.System.ActorSelection("/user/" + path);
+
+    /// <summary>An actor of another system.</summary>
+    /// <param name="address">The system's address.</param>
+    /// <param name="path">The actor's path below <c>/user</c>.</param>
+    /// <param name="only">The one system that is meant, as in a sender's reference; null: whichever has the address when a message is sent.</param>
+    public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
+        _remotes.TryGetValue((address, path, only), out var known) ? known
+        : _remotes[(address, path, only)] = new RemoteRef(self.System.Provider, new RootActorPath(address) / "user" / path.Split('/'), (message, sender) => Send(address.Host!, path, only, message, sender));
+
+    private static string? PathOf(IActorRef? actor) => actor?.Path is not { Depth: > 1 } path ? null : path.Depth == 2 ? path.Name : string.Join('/', path.Elements.Skip(1));
+
+    private void Send(string host, string path, SimulatedMember? only, object message, IActorRef? sender)
+    {
+        if (!self.IsAlive)
+            return;
+        cluster.Observe(self, message);
+        var unpack = Pack(message);
+        if ((only ?? cluster.At(host)) is not { IsAlive: true } target)
+            return;
+        if (!_associations.TryGetValue(host, out var association) || association.Target != target)
+            _associations[host] = association = new Association(cluster.Fabric, self, target);
+        var senderPath = PathOf(sender);
+        association.Send(() => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
+    }
+
+    /// <summary>The inbox keeps the order of messages, which a process that was paused would not.</summary>
+    private void Receive(Action deliver)
+    {
+        _inbox.Enqueue(deliver);
+        self.Life.Deliver(() => _inbox.Dequeue()());
+    }
+
+    private Func<SimulatedMember, object> Pack(object message)
+    {
+        switch (message)
+        {
+            case Identify:
+                return _ => message;
+            case ActorIdentity identity:
+                return target => new ActorIdentity(identity.MessageId, PathOf(identity.Subject) is { } path ? target.Remoting.Remote(self.SelfAddress, path, self) : null);
+            default:
+                var serializer = self.System.Serialization.FindSerializerFor(message);
+                var (bytes, manifest) = (serializer.ToBinary(message), Serialization.ManifestFor(serializer, message));
+                return target => target.System.Serialization.Deserialize(bytes, serializer.Identifier, manifest);
+        }
+    }
+
+    private sealed class RemoteRef(IActorRefProvider provider, ActorPath path, Action<object, IActorRef?> send) : MinimalActorRef
+    {
+        public override ActorPath Path => path;
+
+        public override IActorRefProvider Provider => provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => send(message, sender);
+    }
+
+    /// <summary>The messages on their way to one other actor system.</summary>
+    private sealed class Association(Fabric fabric, SimulatedMember source, SimulatedMember target)
+    {
+        private readonly Queue<(Action Deliver, long ArrivesUs)> _messages = new();
+        private long _lastArrivalUs;
+        private bool _isTransmitting;
+
+        public SimulatedMember Target => target;
+
+        public void Send(Action deliver)
+        {
+            _lastArrivalUs = Math.Max(_lastArrivalUs, fabric.Queue.NowUs + fabric.DrawDelayUs());
+            _messages.Enqueue((deliver, _lastArrivalUs));
+            if (!_isTransmitting)
+                PlanTransmission();
+        }
+
+        private void PlanTransmission()
+        {
+            _isTransmitting = _messages.TryPeek(out var next);
+            if (_isTransmitting)
+                fabric.Queue.After(next.ArrivesUs - fabric.Queue.NowUs, Transmit);
+        }
+
+        private void Transmit()
+        {
+            var nowUs = fabric.Queue.NowUs;
+            var waitedUs = nowUs - _messages.Peek().ArrivesUs;
+            if (fabric.Check(source.Host, target.Host, target.Port) != Passage.Open)
+            {
+                fabric.RetryLater(Transmit);
+                return;
+            }
+
+            while (_messages.TryPeek(out var next) && next.ArrivesUs <= nowUs)
+            {
+                // The connection was given up at each timeout, with what it held.
+                _messages.Dequeue();
+                if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
+                    target.Remoting.Receive(next.Deliver);
+            }
+            PlanTransmission();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>How the data nodes are arranged.</summary>
+internal enum Layout
+{
+    OneMaster,
+    DeclaredShards,
+
+    /// <summary><c>shards = ["*"]</c>: the sentinels assign the nodes.</summary>
+    FoundShards,
+}
+
+/// <summary>What a world is like. Each seed draws a different mix, and leaves most things out, so that the rest happens often (swarm testing).</summary>
+internal sealed record ClusterOptions
+{
+    public Layout Layout { get; init; }
+
+    public int Shards { get; init; } = 1;
+
+    public int NodesPerShard { get; init; } = 3;
+
+    public int Sentinels { get; init; } = 3;
+
+    public int Routers { get; init; } = 1;
+
+    /// <summary>The sentinels run in the processes of the first data nodes.</summary>
+    public bool SentinelsShareHosts { get; init; }
+
+    public bool HasQuorum { get; init; } = true;
+
+    /// <summary><c>appendfsync</c>; null: there is no append-only file.</summary>
+    public string? AppendFsync { get; init; } = "everysec";
+
+    public long DownAfterMs { get; init; } = 1_000;
+
+    /// <summary>0: no limit.</summary>
+    public long MaxMemoryBytes { get; init; }
+
+    public EvictionPolicy Eviction { get; init; }
+
+    /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>
+    public IReadOnlyList<string> DataTuning { get; init; } = [];
+
+    /// <summary>The same for the sentinels.</summary>
+    public IReadOnlyList<string> SentinelTuning { get; init; } = [];
+
+    public double ClockDriftMax { get; init; }
+
+    public long DateErrorMaxMs { get; init; }
+
+    /// <inheritdoc cref="Machines.Hardware.ClockReadingNs"/>
+    public long ClockReadingNs { get; init; } = 200;
+
+    /// <inheritdoc cref="Machines.Hardware.BackgroundDelayMaxUs"/>
+    public long BackgroundDelayMaxUs { get; init; } = 500;
+
+    public Weather Weather { get; init; } = Weather.Calm;
+
+    /// <inheritdoc cref="Actors.SimulatedCluster.NeedsConvergence"/>
+    public bool JoiningNeedsConvergence { get; init; }
+
+    public WorkloadOptions Workload { get; init; } = new();
+
+    public bool HasShards => Layout != Layout.OneMaster;
+
+    public IEnumerable<string> DataSettings =>
+    [
+        $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",
+        $"persistence.appendfsync={AppendFsync ?? "everysec"}",
+        $"keyspace.max-memory={MaxMemoryBytes}",
+        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-lru", EvictionPolicy.AllKeysLru => "allkeys-lru", _ => "noeviction" }}",
+        .. DataTuning,
+    ];
+
+    public IEnumerable<string> SentinelSettings =>
+        [$"sentinel.master-defaults.down-after={DownAfterMs}ms", $"sentinel.master-defaults.quorum={(Sentinels / 2) + 1}", .. SentinelTuning];
+
+    public static ClusterOptions Draw(SimulationRandom random)
+    {
+        var layout = random.Pick(Layout.OneMaster, Layout.OneMaster, Layout.DeclaredShards, Layout.DeclaredShards, Layout.FoundShards);
+        var hasQuorum = layout == Layout.FoundShards || random.Chance(0.85);
+        var workload = WorkloadOptions.Draw(random.Fork());
+        var isCache = workload.Kinds.Contains(WorkloadKind.Cache) && random.Chance(0.8);
+        return new ClusterOptions
+        {
+            Layout = layout,
+            HasQuorum = hasQuorum,
+            Shards = layout == Layout.OneMaster ? 1 : random.Pick(1, 2, 2, 2),
+            NodesPerShard = !hasQuorum ? random.Pick(2, 3) : layout == Layout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : 3,
+            Sentinels = layout == Layout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : 3,
+            Routers = random.Pick(1, 1, 2),
+            SentinelsShareHosts = hasQuorum && random.Chance(0.15),
+            AppendFsync = random.Pick("always", "always", "everysec", "everysec", "no", null),
+            DownAfterMs = random.Pick(500, 1_000, 1_000, 2_000),
+            MaxMemoryBytes = isCache ? random.Pick(2, 3, 5) << 20 : 0,
+            Eviction = isCache ? random.Pick(EvictionPolicy.VolatileLru, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru) : EvictionPolicy.NoEviction,
+            DataTuning = DrawDataTuning(random),
+            SentinelTuning = DrawSentinelTuning(random),
+            ClockDriftMax = random.Pick(0, 0.01, 0.05),
+            DateErrorMaxMs = random.Pick(0, 20, 300),
+            ClockReadingNs = random.Pick(100, 100, 2_000, 20_000),
+            BackgroundDelayMaxUs = random.Pick(100, 2_000, 30_000),
+            Weather = DrawWeather(random),
+            JoiningNeedsConvergence = random.Chance(0.5),
+            Workload = workload with { CacheBytes = 6 << 20 },
+        };
+    }
+
+    public override string ToString() =>
+        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}\n"
+        + $"{string.Join(' ', DataSettings.Concat(SentinelSettings))}\n"
+        + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, {Weather}\n{Workload}";
+
+    private static string[] DrawDataTuning(SimulationRandom random) =>
+    [
+        $"replication.backlog-size={random.Pick("16kb", "256kb", "1mb")}",
+        $"replication.ping-period={random.Pick(1, 2)}s",
+        $"replication.timeout={random.Pick(6, 15)}s",
+        $"replication.quorum.reply-timeout={random.Pick(1, 3, 10)}s",
+        $"persistence.save={random.Pick("3600 1", "5 10")}",
+        $"persistence.auto-aof-rewrite-min-size={random.Pick("16kb", "64mb")}",
+        $"keyspace.databases={random.Pick(2, 16)}",
+    ];
+
+    private static string[] DrawSentinelTuning(SimulationRandom random) =>
+    [
+        $"sentinel.master-defaults.failover-timeout={random.Pick(3, 10)}s",
+        $"sentinel.replace-after={random.Pick(5, 30)}s",
+    ];
+
+    private static Weather DrawWeather(SimulationRandom random)
+    {
+        var delayMinUs = random.Pick(50L, 200L, 2_000L);
+        return new Weather(
+            delayMinUs, delayMinUs + random.Pick(50L, 500L, 8_000L), random.Pick(0, 0, 0.001, 0.01), random.Pick(20_000L, 250_000L), random.Pick(0.01, 0.3), random.Pick(64, 256, 2_048) * 1024);
+    }
+}

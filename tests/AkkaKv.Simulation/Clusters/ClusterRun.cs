@@ -1,0 +1,96 @@
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>The course of a world: it starts, goes through rounds of faults and recovery while clients work, and is then compared with what they were told.</summary>
+internal sealed class ClusterRun
+{
+    private const long StartMaxMs = 60_000;
+    private const long RecoveryMaxMs = 150_000;
+
+    /// <summary>An operator who knows that several nodes of a shard may have lost data waits this long before accepting the loss.</summary>
+    private const long OperatorPatienceMs = 20_000;
+
+    private const long VerificationMaxMs = 180_000;
+
+    private readonly ClusterWorld _world;
+    private readonly FaultSchedule _faults;
+    private readonly Convergence _convergence;
+
+    private ClusterRun(ClusterWorld world, IReadOnlyList<string>? faults)
+    {
+        _world = world;
+        _faults = new FaultSchedule(world, world.Random.Fork(), faults);
+        _convergence = new Convergence(world);
+    }
+
+    /// <summary>Runs the world of a seed.</summary>
+    /// <param name="seed">Everything follows from it.</param>
+    /// <param name="trace">What is written down.</param>
+    /// <param name="faults">The only kinds of faults; null: the seed draws them.</param>
+    public static ClusterOutcome Run(ulong seed, TraceLevel trace = TraceLevel.Events, IReadOnlyList<string>? faults = null)
+    {
+        var random = new SimulationRandom(seed);
+        using var world = new ClusterWorld(ClusterOptions.Draw(random.Fork()), random, trace);
+        var run = new ClusterRun(world, faults);
+        world.Trace.Note("world", $"{world.Options}\n{run._faults}");
+        InvariantViolation? violation;
+        try
+        {
+            violation = InvariantViolation.Of(run.Play);
+        }
+        catch (Exception thrown)
+        {
+            // On a thread of a real process this would have ended the process.
+            violation = new InvariantViolation("exception", thrown.ToString());
+        }
+
+        if (violation is not null)
+            world.Trace.Note("checker", violation.Message);
+        world.Counts["acknowledged writes"] = world.Workload.Acknowledged;
+        world.Counts["writes with an unknown outcome"] = world.Workload.Unknown;
+        world.Counts["events"] = world.Queue.Count;
+        world.Counts["simulated seconds"] = world.Queue.NowMs / 1000;
+        return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);
+    }
+
+    private void Play()
+    {
+        _world.Start();
+        Expect(_convergence.Await(StartMaxMs), "start");
+        _world.Workload.Start();
+        _world.Run(_world.Random.Between(500, 3_000));
+        for (var rounds = _world.Random.Pick(1, 2, 2, 3); rounds > 0; rounds--)
+        {
+            _faults.Begin();
+            _world.Run(_world.Random.Between(5_000, 20_000));
+            _faults.Heal();
+            Recover();
+        }
+
+        var isVerified = false;
+        _world.Workload.Verify(() => isVerified = true);
+        if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
+            throw new InvariantViolation("convergence", "the keys cannot be read through the router");
+        _convergence.CompareReplicas();
+    }
+
+    private void Recover()
+    {
+        var missing = _convergence.Await(_faults.Budget.MayNeedOperator ? OperatorPatienceMs : RecoveryMaxMs);
+        if (missing is not null && _faults.Budget.MayNeedOperator)
+            missing = new LossRecovery(_world, _convergence).Run(RecoveryMaxMs);
+        Expect(missing, "convergence");
+        _faults.Budget.Settle();
+        _world.Trace.Note("world", "is in order");
+    }
+
+    private static void Expect(string? missing, string checker)
+    {
+        if (missing is not null)
+            throw new InvariantViolation(checker, missing);
+    }
+}

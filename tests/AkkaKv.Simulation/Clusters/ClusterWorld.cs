@@ -1,0 +1,135 @@
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>A whole cluster with its clients, in one thread and in virtual time.</summary>
+internal sealed class ClusterWorld : IDisposable
+{
+    public const string ClientHost = "10.0.4.1";
+
+    /// <summary>No fault cuts the operator off.</summary>
+    private const string OperatorHost = "10.0.5.1";
+
+    private const long LookEveryMs = 100;
+
+    private InvariantViolation? _violation;
+
+    public ClusterWorld(ClusterOptions options, SimulationRandom random, TraceLevel trace)
+    {
+        (Options, Random) = (options, random);
+        Trace = new Trace(Queue, trace);
+        Fabric = new Fabric(Queue, random.Fork(), options.Weather);
+        Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
+        Topology = new Topology(options);
+        Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
+        Cli = new Cli(new ClientNetwork(Fabric, OperatorHost), Queue, Trace);
+        Monitoring = new Monitoring(this);
+        var target = new WorkloadTarget
+        {
+            Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, Topology.RouterPort))],
+            DataNodes = () => [.. DataHosts.Select(host => (host.Address, Topology.DataPort))],
+            HasShards = options.HasShards,
+            UnixStartMs = Hardware.Origin.ToUnixTimeMilliseconds(),
+            SkewMaxMs = options.DateErrorMaxMs + 1,
+            Eviction = options.Eviction,
+            KeepsAcknowledgedWrites = options.HasQuorum,
+        };
+        Workload = new Workload(options.Workload, target, new ClientNetwork(Fabric, ClientHost), Queue, random.Fork(), Trace);
+    }
+
+    /// <summary>A process has logged a line.</summary>
+    public event Action<Host, string>? Logged;
+
+    /// <summary>A process has ended, for whatever reason.</summary>
+    public event Action<Host>? Ended;
+
+    public ClusterOptions Options { get; }
+
+    public SimulationRandom Random { get; }
+
+    public EventQueue Queue { get; } = new();
+
+    public Trace Trace { get; }
+
+    public Fabric Fabric { get; }
+
+    public SimulatedCluster Membership { get; }
+
+    public Topology Topology { get; }
+
+    public IReadOnlyList<Host> Hosts { get; }
+
+    public Cli Cli { get; }
+
+    public Monitoring Monitoring { get; }
+
+    public Workload Workload { get; }
+
+    /// <summary>How often each fault and action has happened.</summary>
+    public SortedDictionary<string, long> Counts { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The data nodes that the operator wants to run.</summary>
+    public IEnumerable<Host> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
+
+    public IEnumerable<Host> SentinelHosts => Hosts.Where(host => host.HasSentinel);
+
+    /// <summary>Starts the processes, in any order.</summary>
+    public void Start()
+    {
+        foreach (var host in Hosts)
+            Queue.AfterMs(Random.Between(0, 300), host.Start);
+        Monitoring.Start();
+    }
+
+    public void Run(long durationMs)
+    {
+        var endUs = Queue.NowUs + (durationMs * 1000);
+        while (_violation is null && Queue.RunNext(endUs))
+        {
+        }
+        if (_violation is not null)
+            throw _violation;
+    }
+
+    /// <summary>False if the condition does not come true in time.</summary>
+    public bool RunUntil(Func<bool> isDone, long timeoutMs)
+    {
+        for (var endMs = Queue.NowMs + timeoutMs; !isDone(); Run(LookEveryMs))
+        {
+            if (Queue.NowMs >= endMs)
+                return false;
+        }
+        return true;
+    }
+
+    /// <summary>Ends the world after the present event. For callers below the product's code, which would catch an exception.</summary>
+    public void Fail(string checker, string problem) => _violation ??= new InvariantViolation(checker, problem);
+
+    public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;
+
+    public void OnLog(Host host, string line)
+    {
+        // Every process logs every other's arrival, which would be most of a trace.
+        if (line.StartsWith("Node akka.tcp://", StringComparison.Ordinal))
+            return;
+        Trace.Note(host.Name, $"| {line}");
+        Logged?.Invoke(host, line);
+    }
+
+    public void OnEnded(Host host) => Ended?.Invoke(host);
+
+    public void Dispose()
+    {
+        foreach (var process in Hosts.Select(host => host.Process).OfType<HostProcess>())
+        {
+            process.End(isPowerCut: true);
+            process.CleanUp();
+        }
+        Workload.Dispose();
+    }
+}

@@ -1,0 +1,124 @@
+using AkkaKv.Configuration;
+using AkkaKv.Settings;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>A machine with one disk and one <c>akkakv node</c>, which its service manager starts again whenever it ends.</summary>
+internal sealed class Host
+{
+    private const long RestartDelayMs = 1_000;
+
+    private readonly ClusterWorld _world;
+    private int _holds;
+
+    public Host(ClusterWorld world, HostPlan plan)
+    {
+        (_world, Plan, IsWanted) = (world, plan, !plan.IsSpare);
+        var (random, options) = (world.Random, world.Options);
+        Hardware = new Hardware
+        {
+            ClockRate = 1 + (options.ClockDriftMax * random.Pick(-1, 0, 0.3, 1)),
+            UptimeMs = random.Between(10_000, 100_000_000),
+            DateErrorMs = random.Between(-options.DateErrorMaxMs, options.DateErrorMaxMs),
+            ClockReadingNs = options.ClockReadingNs,
+            BackgroundDelayMaxUs = options.BackgroundDelayMaxUs,
+        };
+        Disk = new SimulatedDisk(random.Fork(), () => Hardware.Origin.AddMilliseconds(world.Queue.NowMs + Hardware.DateErrorMs));
+    }
+
+    public HostPlan Plan { get; }
+
+    public string Name => Plan.Name;
+
+    public string Address => Plan.Address;
+
+    public bool HasData => Plan.Roles.HasFlag(RoleSet.Data);
+
+    public bool HasSentinel => Plan.Roles.HasFlag(RoleSet.Sentinel);
+
+    public bool HasRouter => Plan.Roles.HasFlag(RoleSet.Gateway);
+
+    public Hardware Hardware { get; }
+
+    public SimulatedDisk Disk { get; }
+
+    /// <summary>How many disks it has had.</summary>
+    public int Disks { get; private set; } = 1;
+
+    /// <summary>How often in a row its process has exited before it served.</summary>
+    public int FailedStarts { get; private set; }
+
+    public HostProcess? Process { get; private set; }
+
+    /// <summary>Whether the operator wants it to run.</summary>
+    public bool IsWanted { get; set; }
+
+    /// <summary>A fault keeps it down.</summary>
+    public bool IsHeldDown => _holds > 0;
+
+    public bool IsServing => Process is { IsServing: true, Life.IsPaused: false };
+
+    /// <summary>Starts the process, if it is wanted, does not run, and no fault keeps it down.</summary>
+    public void Start()
+    {
+        if (Process is not null || !IsWanted || IsHeldDown)
+            return;
+        _world.Trace.Note(Name, "starts");
+        _world.Fabric.PowerOn(Address);
+        Process = new HostProcess(_world, this);
+        Process.Node.Start();
+    }
+
+    /// <summary>Keeps the process from being started until <see cref="Release"/>.</summary>
+    public void HoldDown() => _holds++;
+
+    public void Release()
+    {
+        _holds--;
+        Start();
+    }
+
+    /// <summary>SIGKILL.</summary>
+    public void Kill() => End("is killed", isPowerCut: false);
+
+    public void CutPower()
+    {
+        End("loses power", isPowerCut: true);
+        _world.Fabric.PowerOff(Address);
+        Disk.PowerCut();
+    }
+
+    /// <summary>The disk of a stopped process is replaced by an empty one.</summary>
+    public void Wipe()
+    {
+        _world.Trace.Note(Name, "loses its disk");
+        Disk.Wipe();
+        (Disks, FailedStarts) = (Disks + 1, 0);
+    }
+
+    /// <summary>SIGTERM.</summary>
+    public void Terminate()
+    {
+        _world.Trace.Note(Name, "gets SIGTERM");
+        Process?.Node.Signal(isInterrupt: false);
+    }
+
+    public void OnExited(ProcessExit exit)
+    {
+        FailedStarts = Process is { IsServing: false } ? FailedStarts + 1 : 0;
+        End($"exits: {exit}", isPowerCut: false);
+    }
+
+    private void End(string how, bool isPowerCut)
+    {
+        if (Process is not { } process)
+            return;
+        _world.Trace.Note(Name, how);
+        Process = null;
+        process.End(isPowerCut);
+        _world.OnEnded(this);
+        _world.Queue.AfterMs(RestartDelayMs, Start);
+    }
+}

@@ -1,0 +1,126 @@
+using System.Collections;
+using Akka.Event;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Configuration;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>One run of <c>akkakv node</c> on a host: the product's <see cref="NodeProcess"/> on a simulated machine.</summary>
+internal sealed class HostProcess : IProcessShell
+{
+    /// <summary>A bound on the work that a killed process may do to free its memory.</summary>
+    private const int CleanUpStepsMax = 20_000;
+
+    private readonly ClusterWorld _world;
+    private readonly Host _host;
+    private readonly Machine _machine;
+    private readonly SimulatedWorkers _workers;
+    private readonly ProcessNetwork _network;
+    private readonly ActorThreads _threads;
+    private readonly SimulatedActorSystems _systems;
+
+    public HostProcess(ClusterWorld world, Host host)
+    {
+        (_world, _host) = (world, host);
+        var random = world.Random.Fork();
+        Life = new Life(world.Queue);
+        var clock = new SimulatedClock(Life, host.Hardware);
+        _workers = new SimulatedWorkers(Life, host.Hardware, clock, random.Fork());
+        _network = new ProcessNetwork(world.Fabric, host.Address, Life, _workers);
+        _threads = new ActorThreads(Life, clock, random.Fork());
+        _systems = new SimulatedActorSystems(world.Membership, _threads, () => random.Between(1, int.MaxValue), OnActorLog);
+        _machine = new Machine
+        {
+            Clock = clock,
+            Disk = host.Disk.Mount(),
+            Network = _network,
+            Process = SimulatedProcessFacts.Instance,
+            Random = new SeededRandomSource(random.Fork()),
+            Workers = _workers,
+        };
+        Node = new NodeProcess(_machine, this);
+    }
+
+    public Life Life { get; }
+
+    public NodeProcess Node { get; }
+
+    /// <summary>It has loaded its data and opened its ports.</summary>
+    public bool IsServing { get; private set; }
+
+    /// <summary>From now on nothing that the process does has an effect. It may be in the middle of an event, so it is cleaned up later.</summary>
+    public void End(bool isPowerCut)
+    {
+        Life.End();
+        _network.End(isPowerCut);
+        _host.Disk.Unmount();
+        _world.Queue.After(0, CleanUp);
+    }
+
+    /// <summary>Frees the native memory of a process that has ended.</summary>
+    public void CleanUp()
+    {
+        _systems.Abandon();
+        for (var steps = 0; steps < CleanUpStepsMax && (_threads.RunNext() || RunBackgroundWork()); steps++)
+        {
+        }
+    }
+
+    public LoadedConfiguration? LoadConfiguration()
+    {
+        IsServing = false;
+        var configuration = ConfigurationLoader.Load(_machine.Disk, [], _world.Topology.SettingsOf(_host), new Hashtable());
+        foreach (var problem in configuration.Problems)
+            ReportError(problem);
+        return configuration.Settings is null ? null : configuration;
+    }
+
+    public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog(Log);
+
+    public IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
+
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => null;
+
+    public void OnServing() => IsServing = true;
+
+    public void OnStopRefused() => Log("refuses to stop", null);
+
+    public void ReportError(string message) => Log($"cannot start: {message}", null);
+
+    public void OnExited(ProcessExit exit)
+    {
+        if (!Life.IsOver)
+            _host.OnExited(exit);
+    }
+
+    private bool RunBackgroundWork()
+    {
+        try
+        {
+            return _workers.RunNext();
+        }
+        catch (IOException)
+        {
+            // Its disk is gone.
+            return true;
+        }
+    }
+
+    private void OnActorLog(LogEvent logged) => Log(logged.Message?.ToString() ?? "", logged.Cause);
+
+    /// <summary>The product logs an exception only for its own defects.</summary>
+    private void Log(string text, Exception? defect)
+    {
+        if (Life.IsOver)
+            return;
+        _world.OnLog(_host, text);
+        if (defect is not null)
+            _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
+    }
+}

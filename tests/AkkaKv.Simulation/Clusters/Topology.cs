@@ -1,0 +1,107 @@
+using AkkaKv.Settings;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>A machine of a topology.</summary>
+/// <param name="Name">Its <c>akkakv.name</c>.</param>
+/// <param name="Address">Its IP address.</param>
+/// <param name="Roles">What runs on it.</param>
+/// <param name="Shard">The declared shard of its data node, counted from 0.</param>
+/// <param name="IsSpare">It is not started until an operator needs it.</param>
+internal sealed record HostPlan(string Name, string Address, RoleSet Roles, int Shard = 0, bool IsSpare = false)
+{
+    /// <summary>The name by which the cluster knows its data node.</summary>
+    public string DataAddress => $"{Address}:{Topology.DataPort}";
+}
+
+/// <summary>Which machines a world has, and their configuration as a user would write it.</summary>
+internal sealed class Topology
+{
+    public const int DataPort = 6379, RouterPort = 6380, SentinelPort = 26379, ClusterPort = 7100;
+    public const string SingleMasterName = "mymaster";
+
+    private readonly ClusterOptions _options;
+    private readonly List<HostPlan> _hosts = [];
+
+    public Topology(ClusterOptions options)
+    {
+        _options = options;
+        var dataNodes = options.Shards * options.NodesPerShard;
+        var spares = options.Layout == Layout.OneMaster ? (options.HasQuorum ? 1 : 0) : options.NodesPerShard;
+        for (var index = 0; index < dataNodes + spares; index++)
+        {
+            var roles = options.SentinelsShareHosts && index < options.Sentinels ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
+            _hosts.Add(new HostPlan($"d{index + 1}", $"10.0.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
+        }
+        for (var index = Sentinels.Count(); index < options.Sentinels; index++)
+            _hosts.Add(new HostPlan($"s{index + 1}", $"10.0.2.{index + 1}", RoleSet.Sentinel));
+        for (var index = 0; index < options.Routers; index++)
+            _hosts.Add(new HostPlan($"r{index + 1}", $"10.0.3.{index + 1}", RoleSet.Gateway));
+        DeclaredShards = options.Shards;
+        QuorumNodes = [.. DataNodes.Where(node => !node.IsSpare)];
+    }
+
+    public IReadOnlyList<HostPlan> Hosts => _hosts;
+
+    /// <summary>How many shards the configuration lists now. An operator who adds one changes the files of all hosts.</summary>
+    public int DeclaredShards { get; set; }
+
+    /// <summary>With one master, the quorum that the configuration lists now.</summary>
+    public IReadOnlyList<HostPlan> QuorumNodes { get; set; }
+
+    private IEnumerable<HostPlan> DataNodes => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Data));
+
+    private IEnumerable<HostPlan> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
+
+    /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
+    public IReadOnlyList<string> SettingsOf(Host host) => [.. Common(host.Plan).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
+
+    private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
+
+    private IEnumerable<string> Common(HostPlan host)
+    {
+        yield return $"name={host.Name}";
+        yield return "data-dir=/data";
+        yield return $"roles={List(Enum.GetValues<RoleSet>().Where(role => int.IsPow2((int)role) && host.Roles.HasFlag(role)).Select(role => role.ToString().ToLowerInvariant()))}";
+        yield return $"cluster.host={host.Address}";
+        yield return $"cluster.port={ClusterPort}";
+        yield return "cluster.secret=only-for-the-simulation";
+        yield return $"cluster.seeds={List(Sentinels.Select(sentinel => $"{sentinel.Address}:{ClusterPort}"))}";
+        if (_options.Layout == Layout.FoundShards)
+            yield return $"shards={List(["*"])}";
+        if (_options.Layout == Layout.DeclaredShards)
+            yield return $"shards={List(DataNodes.GroupBy(node => node.Shard).Take(DeclaredShards).Select(shard => string.Join(' ', shard.Select(node => node.DataAddress))))}";
+    }
+
+    private IEnumerable<string> OfRoles(HostPlan host) =>
+    [
+        .. host.Roles.HasFlag(RoleSet.Data) ? OfDataNode(host) : [],
+        .. host.Roles.HasFlag(RoleSet.Sentinel) ? OfSentinel(host) : [],
+        .. host.Roles.HasFlag(RoleSet.Gateway) ? OfRouter(host) : [],
+    ];
+
+    private IEnumerable<string> OfDataNode(HostPlan host)
+    {
+        yield return $"gateway.host={host.Address}";
+        yield return "gateway.protected-mode=off";
+        if (_options.HasQuorum)
+            yield return $"replication.quorum.nodes={List(_options.Layout == Layout.OneMaster ? QuorumNodes.Select(node => node.DataAddress) : ["*"])}";
+        if (_options.Layout == Layout.OneMaster && host != _hosts[0])
+            yield return $"replication.replicaof={_hosts[0].DataAddress}";
+        foreach (var setting in _options.DataSettings)
+            yield return setting;
+    }
+
+    private IEnumerable<string> OfSentinel(HostPlan host)
+    {
+        yield return $"sentinel.host={host.Address}";
+        yield return $"sentinel.voters={List(Sentinels.Select(sentinel => sentinel.Name))}";
+        if (_options.Layout == Layout.OneMaster)
+            yield return $"sentinel.masters.{SingleMasterName}.host={_hosts[0].Address}";
+        foreach (var setting in _options.SentinelSettings)
+            yield return setting;
+    }
+
+    private IEnumerable<string> OfRouter(HostPlan host) =>
+        [$"router.host={host.Address}", $"router.sentinels={List(Sentinels.Select(sentinel => $"{sentinel.Address}:{SentinelPort}"))}"];
+}

@@ -1,0 +1,15 @@
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>A kind of fault, or something that an operator does while clients work.</summary>
+/// <param name="Name">Its name in traces, statistics and on the command line.</param>
+/// <param name="Happen">Makes it happen to a host or around it. False if it does not apply to that host now.</param>
+internal sealed record Fault(string Name, Func<FaultScene, Host, bool> Happen)
+{
+    /// <summary>Whether a world can have it at all.</summary>
+    public Func<ClusterOptions, bool> Fits { get; init; } = _ => true;
+
+    /// <summary>Worlds that it fits draw it with at least this probability.</summary>
+    public double ChanceMin { get; init; }
+}

@@ -1,0 +1,99 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>
+/// Decides what fails when. Faults come in bursts that hit related hosts, because data are lost by combinations. Some are set off by a log line, any line:
+/// a process logs when it changes its state, and the moments around a change are the dangerous ones.
+/// </summary>
+internal sealed class FaultSchedule
+{
+    private readonly ClusterWorld _world;
+    private readonly SimulationRandom _random;
+    private readonly FaultScene _scene;
+    private readonly List<Fault> _kinds;
+    private readonly long _periodMaxMs;
+    private readonly int _burstMax;
+    private readonly double _triggerChance;
+    private int _round;
+    private int _triggersLeft;
+    private bool _isOn;
+
+    /// <param name="world">The cluster.</param>
+    /// <param name="random">Draws the kinds, the times and the targets.</param>
+    /// <param name="only">The names of the kinds; null: they are drawn.</param>
+    public FaultSchedule(ClusterWorld world, SimulationRandom random, IReadOnlyList<string>? only = null)
+    {
+        (_world, _random) = (world, random);
+        var share = random.Pick(0.08, 0.15, 0.3);
+        var fitting = Known.Where(kind => kind.Fits(world.Options)).ToList();
+        _kinds = [.. fitting.Where(kind => only?.Contains(kind.Name) ?? random.Chance(Math.Max(share, kind.ChanceMin)))];
+        if (only is null)
+            _kinds.Add(ProcessFaults.All[0]);
+        (_periodMaxMs, _burstMax, _triggerChance) = (random.Pick(1_500, 4_000, 8_000), random.Pick(1, 2, 4), random.Pick(0, 0.02, 0.1));
+        Budget = new LossBudget(world, isReckless: random.Chance(0.3));
+        _scene = new FaultScene(world, random, Budget, random.Pick(1_500, 5_000, 12_000));
+        world.Logged += (host, _) => OnLogged(host);
+    }
+
+    public static IEnumerable<Fault> Known => [.. ProcessFaults.All, .. DiskFaults.All, .. NetworkFaults.All, .. ShardActions.All, .. NodeActions.All];
+
+    public LossBudget Budget { get; }
+
+    public void Begin()
+    {
+        _isOn = true;
+        PlanBurst(++_round);
+    }
+
+    /// <summary>Ends all faults.</summary>
+    public void Heal()
+    {
+        _isOn = false;
+        _world.Trace.Note("world", "is healed");
+        _scene.RepairAll();
+    }
+
+    public override string ToString() => $"faults: {string.Join(' ', _kinds.Select(kind => kind.Name).Distinct())}; up to {_burstMax} within {_periodMaxMs} ms, {_triggerChance} of log lines";
+
+    private void PlanBurst(int round) => _world.Queue.AfterMs(_random.Between(1, _periodMaxMs), () =>
+    {
+        if (!_isOn || round != _round)
+            return;
+        _triggersLeft = 2;
+        var focus = PickFocus();
+        Strike(focus);
+        var delayMs = 0L;
+        for (var more = _random.Between(0, _burstMax - 1); more > 0; more--)
+        {
+            delayMs += _random.Between(0, _random.Pick(5, 100, 1_500));
+            _world.Queue.AfterMs(delayMs, () => Strike(_random.Chance(0.7) ? _scene.Pick(_scene.GroupOf(focus))! : PickFocus()));
+        }
+        PlanBurst(round);
+    });
+
+    private Host PickFocus() =>
+        (_random.Chance(0.45) ? _scene.Pick(_world.Monitoring.Masters) : _random.Chance(0.5) ? _scene.Pick(_world.DataHosts) : null)
+        ?? _scene.Pick(_world.Hosts.Where(host => host.IsWanted))!;
+
+    private void OnLogged(Host host)
+    {
+        if (!_isOn || _triggersLeft == 0 || !_random.Chance(_triggerChance))
+            return;
+        _triggersLeft--;
+        _world.Queue.After(_random.Between(0, _random.Pick(100, 5_000, 100_000)), () => Strike(_random.Chance(0.6) ? host : PickFocus()));
+    }
+
+    private void Strike(Host host)
+    {
+        if (!_isOn || _scene.Pick(_kinds) is not { } kind)
+            return;
+        _world.Trace.Note("fault", $"{kind.Name} at {host.Name}");
+        if (kind.Happen(_scene, host))
+            _world.Count(kind.Name);
+        else
+            _world.Trace.Note("fault", "does not apply");
+    }
+}

@@ -1,0 +1,84 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>
+/// Knows which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must come back by itself. Beyond that
+/// it may wait for an operator, but must still lose nothing until the operator accepts the loss.
+/// </summary>
+internal sealed class LossBudget
+{
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<Host, long> _suspectUntilMs = [];
+    private Host? _forgetfulSentinel;
+    private bool _isReckless;
+
+    /// <param name="world">The cluster.</param>
+    /// <param name="isReckless">Whether faults may hit several nodes of a shard at once.</param>
+    public LossBudget(ClusterWorld world, bool isReckless)
+    {
+        (_world, _isReckless) = (world, isReckless);
+        world.Monitoring.Heard += OnHeard;
+        world.Ended += OnEnded;
+    }
+
+    /// <summary>Several nodes of a shard may have lost writes at the same time.</summary>
+    public bool MayNeedOperator { get; private set; }
+
+    /// <summary>Whether one more node may lose writes now. If so, it counts as having lost some until it is seen complete again.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="durationMs">For how long the fault can go on causing losses.</param>
+    public bool TrySpend(Host node, long durationMs = 0)
+    {
+        if (!node.HasData || !_world.Options.HasQuorum)
+            return true;
+        if (!_isReckless && HasSuspectPeer(node))
+            return false;
+        Suspect(node, durationMs);
+        return true;
+    }
+
+    /// <summary>
+    /// Whether a majority of the sentinels may lose their disks now. Together with a majority of a shard that would look like a first start, which the product
+    /// does not promise to survive; so from now on only one node at a time loses anything.
+    /// </summary>
+    public bool TryLoseSentinelMajority()
+    {
+        if (MayNeedOperator || _suspectUntilMs.Count > 0 || !_world.Options.HasQuorum)
+            return false;
+        _isReckless = false;
+        return true;
+    }
+
+    /// <summary>Whether a sentinel may lose its disk now. One may until the cluster has come to rest again.</summary>
+    public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
+
+    /// <summary>The cluster has come to rest, with an operator's help if it needed any.</summary>
+    public void Settle()
+    {
+        (MayNeedOperator, _forgetfulSentinel) = (false, null);
+        _suspectUntilMs.Clear();
+    }
+
+    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard);
+
+    private void Suspect(Host node, long durationMs)
+    {
+        MayNeedOperator |= HasSuspectPeer(node);
+        _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
+    }
+
+    /// <summary>Without an append-only file, the end of a process is a loss.</summary>
+    private void OnEnded(Host host)
+    {
+        if (host.HasData && _world.Options is { HasQuorum: true, AppendFsync: null })
+            Suspect(host, 0);
+    }
+
+    private void OnHeard(Host node, NodeInfo info)
+    {
+        if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
+            _suspectUntilMs.Remove(node);
+    }
+}

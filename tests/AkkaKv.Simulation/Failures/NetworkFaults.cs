@@ -1,0 +1,70 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>Partitions, firewalls, broken connections and bad weather.</summary>
+internal static class NetworkFaults
+{
+    public static readonly Fault[] All =
+    [
+        new("isolate", (scene, host) => Cut(scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterWorld.ClientHost] : (string[])[]])),
+        new("split", (scene, host) => Split(scene, host, scene.World.Hosts.Where(_ => scene.Random.Chance(0.35)))),
+        new("cut-from-peers", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.GroupOf(host)))),
+        new("cut-from-sentinels", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.SentinelHosts))),
+        new("cut-some", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.Hosts.Where(_ => scene.Random.Chance(0.3))))),
+        new("reset-connections", (scene, host) => ForSomeConnections(scene, host, end => { end.Reset(); end.Peer.Reset(); })),
+        new("stall-connections", (scene, host) => ForSomeConnections(scene, host, end => Stall(scene, scene.Random.Chance(0.5) ? end : end.Peer))),
+        new("bad-weather", (scene, _) => Storm(scene)),
+    ];
+
+    private static List<string> AddressesOf(IEnumerable<Host> hosts) => [.. hosts.Select(host => host.Address)];
+
+    private static bool Split(FaultScene scene, Host host, IEnumerable<Host> others)
+    {
+        var side = AddressesOf(others.Append(host));
+        return Cut(scene, side, [.. AddressesOf(scene.World.Hosts).Except(side)]);
+    }
+
+    /// <summary>Mostly both directions and all ports; sometimes one direction, one port, or a firewall that rejects.</summary>
+    private static bool Cut(FaultScene scene, List<string> one, List<string> other)
+    {
+        var random = scene.Random;
+        var port = random.Pick<int?>(null, null, null, null, Topology.DataPort, Topology.ClusterPort);
+        var effect = random.Chance(0.2) ? Passage.Rejected : Passage.Dropped;
+        var (blocksOut, blocksIn) = random.Pick((true, true), (true, true), (true, true), (true, false), (false, true));
+        var pairs = one.SelectMany(from => other.Where(to => to != from).Select(to => (From: from, To: to))).ToList();
+        List<Rule> rules =
+        [
+            .. pairs.Where(_ => blocksOut).Select(pair => new Rule(pair.From, pair.To, port, effect)),
+            .. pairs.Where(_ => blocksIn).Select(pair => new Rule(pair.To, pair.From, port, effect)),
+        ];
+        var text = $"{string.Join(' ', one)} {(blocksIn ? "<" : "")}-{(blocksOut ? ">" : "")} {string.Join(' ', other)}{(port is null ? "" : $", port {port}")}";
+        scene.World.Trace.Note("network", $"{effect}: {text}");
+        scene.World.Fabric.Add(rules);
+        scene.RepairAfter(scene.DrawDurationMs(), () =>
+        {
+            scene.World.Trace.Note("network", $"open again: {text}");
+            scene.World.Fabric.Remove(rules);
+        });
+        return true;
+    }
+
+    private static bool ForSomeConnections(FaultScene scene, Host host, Action<TcpEnd> fault)
+    {
+        var share = scene.Random.Pick(0.2, 1);
+        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && scene.Random.Chance(share)).ToList())
+            fault(end);
+        return true;
+    }
+
+    private static void Stall(FaultScene scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
+
+    private static bool Storm(FaultScene scene)
+    {
+        var usual = scene.World.Options.Weather;
+        scene.World.Fabric.Weather = usual with { DelayMaxUs = scene.Random.Pick(20_000, 100_000), SpikeChance = scene.Random.Pick(0.02, 0.2), SpikeMaxUs = scene.Random.Pick(200_000, 1_000_000) };
+        scene.RepairAfter(scene.DrawDurationMs(), () => scene.World.Fabric.Weather = usual);
+        return true;
+    }
+}

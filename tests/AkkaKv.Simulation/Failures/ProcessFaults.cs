@@ -1,0 +1,102 @@
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>Processes and machines that end, stand still or are slow.</summary>
+internal static class ProcessFaults
+{
+    public static readonly Fault[] All =
+    [
+        new("kill", Kill),
+        new("kill-group", (scene, host) => ForEach(scene.GroupOf(host), scene, Kill)),
+        new("kill-all", (scene, _) => ForEach(scene.World.Hosts, scene, Kill)),
+        new("power-cut", CutPower),
+        new("power-cut-group", (scene, host) => ForEach(scene.GroupOf(host), scene, CutPower)),
+        new("crash-at-disk", CrashAtDisk),
+        new("terminate", Terminate),
+        new("terminate-all", (scene, _) => ForEach(scene.World.Hosts, scene, Terminate)),
+        new("pause", (scene, host) => Pause(scene, host, isSuspend: false)),
+        new("suspend", (scene, host) => Pause(scene, host, isSuspend: true)),
+        new("slow-processor", SlowDown),
+        new("date-jump", JumpDate) { Fits = options => options.DateErrorMaxMs > 0 },
+    ];
+
+    private static bool ForEach(IEnumerable<Host> hosts, FaultScene scene, Func<FaultScene, Host, bool> fault) => hosts.Count(host => fault(scene, host)) > 0;
+
+    private static bool MayKill(FaultScene scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
+
+    private static bool MayCutPower(FaultScene scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
+
+    private static bool Kill(FaultScene scene, Host host)
+    {
+        if (!MayKill(scene, host))
+            return false;
+        scene.HoldDown(host);
+        host.Kill();
+        return true;
+    }
+
+    private static bool CutPower(FaultScene scene, Host host)
+    {
+        if (!MayCutPower(scene, host))
+            return false;
+        scene.HoldDown(host);
+        host.CutPower();
+        return true;
+    }
+
+    /// <summary>The process or the machine dies between two system calls.</summary>
+    private static bool CrashAtDisk(FaultScene scene, Host host)
+    {
+        var isArmed = true;
+        scene.RepairAfter(scene.DrawDurationMs(), () => isArmed = false);
+        host.Disk.CrashAfter((int)scene.Random.Between(1, scene.Random.Pick(4, 30)), () => _ = isArmed && (scene.Random.Chance(0.5) ? CutPower(scene, host) : Kill(scene, host)));
+        return true;
+    }
+
+    /// <summary>A restart by the service manager, which kills a process that has not ended in time.</summary>
+    private static bool Terminate(FaultScene scene, Host host)
+    {
+        if (host.Process is not { } process || !MayKill(scene, host))
+            return false;
+        scene.HoldDown(host);
+        host.Terminate();
+        scene.RepairAfter(scene.Random.Between(1_000, 30_000), () =>
+        {
+            if (host.Process == process)
+                host.Kill();
+        });
+        return true;
+    }
+
+    private static bool Pause(FaultScene scene, Host host, bool isSuspend)
+    {
+        if (host.Process?.Life is not { IsPaused: false } life)
+            return false;
+        var startNs = life.NowNs;
+        life.Pause();
+        scene.RepairAfter(scene.DrawDurationMs(), () =>
+        {
+            scene.World.Trace.Note(host.Name, "goes on");
+
+            // Sentinels measure their promises on the monotonic clock, so a suspend only makes them wait longer.
+            if (isSuspend && !life.IsOver)
+                host.Hardware.SuspendedNs += life.NowNs - startNs;
+            life.Resume(scene.Random);
+        });
+        return true;
+    }
+
+    private static bool SlowDown(FaultScene scene, Host host)
+    {
+        host.Hardware.ClockReadingNs = scene.Random.Pick(50_000, 500_000);
+        scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.ClockReadingNs = scene.World.Options.ClockReadingNs);
+        return true;
+    }
+
+    private static bool JumpDate(FaultScene scene, Host host)
+    {
+        host.Hardware.DateErrorMs = scene.Random.Pick(-1, 1) * scene.World.Options.DateErrorMaxMs;
+        return true;
+    }
+}

@@ -1,0 +1,137 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Links;
+
+/// <summary>What a firewall or a broken link does to a packet.</summary>
+internal enum Passage
+{
+    Open,
+    Dropped,
+
+    /// <summary>A REJECT rule: the sender is told that nobody listens.</summary>
+    Rejected,
+}
+
+/// <summary>Blocks the packets from one host to another.</summary>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Port">Only of connections to this port, whichever side listens; null: of all.</param>
+/// <param name="Effect">How.</param>
+internal sealed record Rule(string From, string To, int? Port, Passage Effect);
+
+/// <summary>The wires between the hosts: delays, partitions, and who listens where.</summary>
+internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather weather)
+{
+    private const long RetransmissionMaxUs = 400_000;
+
+    private readonly List<Rule> _rules = [];
+    private readonly HashSet<string> _poweredOff = [];
+    private readonly Dictionary<(string Host, int Port), Action<TcpEnd>> _listeners = [];
+    private readonly List<Action> _blocked = [];
+    private readonly List<TcpEnd> _ends = [];
+    private int _connections;
+
+    public EventQueue Queue => queue;
+
+    public SimulationRandom Random => random;
+
+    public Weather Weather { get; set; } = weather;
+
+    public bool HasRules => _rules.Count > 0;
+
+    /// <summary>The ends of all connections that their owners have not closed.</summary>
+    public IReadOnlyList<TcpEnd> OpenEnds => _ends;
+
+    public long DrawDelayUs() => random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
+
+    public Passage Check(string from, string to, int port)
+    {
+        if (_poweredOff.Count > 0 && _poweredOff.Contains(to))
+            return Passage.Dropped;
+        foreach (var rule in _rules)
+        {
+            if (rule.From == from && rule.To == to && (rule.Port ?? port) == port)
+                return rule.Effect;
+        }
+        return Passage.Open;
+    }
+
+    public bool IsOpenBothWays(string one, string other, int port) => Check(one, other, port) == Passage.Open && Check(other, one, port) == Passage.Open;
+
+    public void Add(IEnumerable<Rule> rules) => _rules.AddRange(rules);
+
+    public void Remove(IEnumerable<Rule> rules)
+    {
+        foreach (var rule in rules)
+            _rules.Remove(rule);
+        Retransmit();
+    }
+
+    public void PowerOff(string host) => _poweredOff.Add(host);
+
+    public void PowerOn(string host)
+    {
+        if (_poweredOff.Remove(host))
+            Retransmit();
+    }
+
+    /// <summary>Calls back some time after the next change that may have opened a way.</summary>
+    public void RetryLater(Action retry) => _blocked.Add(retry);
+
+    public void Listen(string host, int port, Action<TcpEnd> accepted) => _listeners.Add((host, port), accepted);
+
+    public void StopListening(string host, int port) => _listeners.Remove((host, port));
+
+    /// <summary>Connects as TCP does, and repeats the first packet while it gets no answer.</summary>
+    /// <param name="from">The host that connects.</param>
+    /// <param name="to">The host that listens.</param>
+    /// <param name="port">Its port.</param>
+    /// <param name="timeoutUs">When to give up.</param>
+    /// <param name="done">Gets the connection, or null and whether it was refused.</param>
+    public void Connect(string from, string to, int port, long timeoutUs, Action<TcpEnd?, bool> done)
+    {
+        const long RepeatUs = 1_000_000;
+        var deadlineUs = queue.NowUs + timeoutUs;
+        Attempt();
+
+        void Attempt()
+        {
+            var (there, back) = (DrawDelayUs(), DrawDelayUs());
+            var leftUs = deadlineUs - queue.NowUs;
+            if (there + back >= leftUs)
+                queue.After(leftUs, () => done(null, false));
+            else
+                queue.After(there, () => Arrive(back));
+        }
+
+        void Arrive(long backUs)
+        {
+            var passage = Check(from, to, port);
+            if (passage == Passage.Dropped || (passage == Passage.Open && Check(to, from, port) != Passage.Open))
+            {
+                queue.After(Math.Min(RepeatUs, deadlineUs - queue.NowUs), Attempt);
+            }
+            else if (passage == Passage.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
+            {
+                queue.After(backUs, () => done(null, true));
+            }
+            else
+            {
+                var (client, server) = TcpEnd.CreatePair(this, from, 30_000 + (_connections++ % 30_000), to, port);
+                _ends.Add(client);
+                _ends.Add(server);
+                accepted(server);
+                queue.After(backUs, () => done(client, false));
+            }
+        }
+    }
+
+    public void Forget(TcpEnd end) => _ends.Remove(end);
+
+    private void Retransmit()
+    {
+        foreach (var retry in _blocked)
+            queue.After(random.Between(0, RetransmissionMaxUs), retry);
+        _blocked.Clear();
+    }
+}

@@ -1,0 +1,95 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Links;
+
+/// <summary>The network as one process sees it. Hosts are known by their addresses; there is no name service and no TLS.</summary>
+internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWorkers workers) : INetwork
+{
+    private readonly List<Listener> _listeners = [];
+
+    public void Connect(ConnectRequest request, Action<ConnectResult> done)
+    {
+        if (life.IsOver)
+            return;
+        fabric.Connect(host, request.Host, request.Port, (long)(request.Timeout ?? Connector.Timeout).TotalMicroseconds, (end, isRefused) =>
+        {
+            if (life.IsOver)
+            {
+                end?.Close();
+                return;
+            }
+            var result = end is not null ? new ConnectResult(new SimulatedSocket(end, life, workers))
+                : isRefused ? new ConnectResult(new ConnectException(SocketError.ConnectionRefused, $"Connection refused: {request.Host}:{request.Port}"))
+                : new ConnectResult(new ConnectException(SocketError.TimedOut, $"No answer in time: {request.Host}:{request.Port}"));
+            life.Deliver(() => done(result));
+        });
+    }
+
+    public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted)
+    {
+        var listener = new Listener(fabric, host, port, end => life.After(0, () => accepted(new SimulatedSocket(end, life, workers))));
+        _listeners.Add(listener);
+        if (life.IsOver)
+            listener.Dispose();
+        return listener;
+    }
+
+    public IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted) =>
+        throw new NotSupportedException("Simulated nodes have no Unix sockets.");
+
+    public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => workers.Run(() => done(a == b));
+
+    public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
+
+    public bool CanResolve(string other) => IPAddress.TryParse(other, out _);
+
+    /// <summary>The process has ended, and its kernel closes its sockets. After a power cut it does not.</summary>
+    public void End(bool isPowerCut)
+    {
+        _listeners.ForEach(listener => listener.Dispose());
+        foreach (var end in fabric.OpenEnds.Where(end => end.Host == host).ToList())
+        {
+            if (isPowerCut)
+                end.Vanish();
+            else
+                end.Close();
+        }
+    }
+
+    private sealed class Listener : IListener
+    {
+        private readonly Fabric _fabric;
+        private readonly string _host;
+        private readonly Action<TcpEnd> _accepted;
+        private List<TcpEnd>? _backlog = [];
+        private bool _isClosed;
+
+        public Listener(Fabric fabric, string host, int port, Action<TcpEnd> accepted)
+        {
+            (_fabric, _host, _accepted, EndPoints) = (fabric, host, accepted, [new IPEndPoint(IPAddress.Parse(host), port)]);
+            fabric.Listen(host, port, end => (_backlog is null ? accepted : _backlog.Add)(end));
+        }
+
+        public IReadOnlyList<IPEndPoint> EndPoints { get; }
+
+        public void Start()
+        {
+            _backlog?.ForEach(_accepted);
+            _backlog = null;
+        }
+
+        public void Dispose()
+        {
+            if (_isClosed)
+                return;
+            _isClosed = true;
+            _fabric.StopListening(_host, EndPoints[0].Port);
+            _backlog?.ForEach(end => end.Close());
+        }
+    }
+}

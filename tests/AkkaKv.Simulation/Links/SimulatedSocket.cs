@@ -1,0 +1,140 @@
+using System.Net;
+using AkkaKv.Network;
+using AkkaKv.Network.Io;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Links;
+
+/// <summary>A process's socket, over which the product's connections run unchanged.</summary>
+internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) : ConnectedSocket
+{
+    public override IPEndPoint RemoteEndPoint => new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
+
+    public override IPEndPoint LocalEndPoint => new(IPAddress.Parse(end.Host), end.Port);
+
+    public override bool IsUnix => false;
+
+    public override bool IsEncrypted => false;
+
+    internal override long Number => end.Port + end.Peer.Port;
+
+    internal override bool HasInput => end.UnreadBytes > 0;
+
+    internal override IWorkers Workers => workers;
+
+    public override void SetKeepalive(int seconds)
+    {
+        // No world lasts until the first probe.
+    }
+
+    public override void Refuse(ReadOnlySpan<byte> reply)
+    {
+        end.Write(reply);
+        end.Close();
+    }
+
+    internal override SocketIo CreateIo(ISocketIoOwner owner) => new Io(end, life, owner);
+
+    internal override void HoldOutputUntilClosed()
+    {
+        // It only saves a client one retry.
+    }
+
+    internal override void Shutdown() => end.Close();
+
+    protected override void Close() => end.Close();
+
+    /// <summary>Behaves as the epoll implementation does.</summary>
+    private sealed class Io : SocketIo
+    {
+        private readonly TcpEnd _end;
+        private readonly Life _life;
+        private readonly ISocketIoOwner _owner;
+        private readonly Action _look;
+        private bool _isWaiting;
+        private bool _isSendPending;
+        private bool _isEndTold;
+        private bool _isStarted;
+
+        public Io(TcpEnd end, Life life, ISocketIoOwner owner)
+        {
+            (_end, _life, _owner, _look) = (end, life, owner, Look);
+            end.Changed += () => life.Deliver(_look);
+        }
+
+        public override bool IsDrained => _end.UnreadBytes == 0 && !HasPeerEnded;
+
+        public override bool WaitsWithoutBuffer => true;
+
+        public override bool HasPeerEnded => _end.HasPeerEnded || _end.IsReset;
+
+        public override bool Start()
+        {
+            (_isStarted, _isWaiting) = (true, true);
+            _life.After(0, _look);
+            return false;
+        }
+
+        public override bool TryWait() => _isWaiting = IsDrained;
+
+        public override int Receive(Memory<byte> target) =>
+            _end.UnreadBytes > 0 ? _end.Read(target.Span) : _end.IsReset || _end.IsClosed ? Failed : _end.HasPeerEnded ? 0 : Nothing;
+
+        public override int Send(OutputBuffer output)
+        {
+            if (_end.IsReset || _end.IsClosed)
+                return Failed;
+            var count = (int)Math.Min(output.Length, _end.Room);
+            if (count == 0)
+            {
+                (_isSendPending, _end.WaitsForRoom) = (true, true);
+                return Pending;
+            }
+            _end.Write(output.IsSingleSegment ? output.First.Span[..count] : Gather(output, count));
+            return count;
+        }
+
+        public override void Stop()
+        {
+            // Closing the socket ends its events.
+        }
+
+        private static byte[] Gather(OutputBuffer output, int count)
+        {
+            var bytes = new byte[count];
+            var filled = 0;
+            foreach (var segment in output)
+            {
+                var length = Math.Min(segment.Length, count - filled);
+                segment.Span[..length].CopyTo(bytes.AsSpan(filled));
+                if ((filled += length) == count)
+                    break;
+            }
+            return bytes;
+        }
+
+        private void Look()
+        {
+            if (_end.IsClosed)
+                return;
+            var endsNow = _isStarted && HasPeerEnded && !_isEndTold;
+            _isEndTold |= endsNow;
+            if (_isWaiting && !IsDrained)
+            {
+                _isWaiting = false;
+                _owner.OnReadable();
+            }
+            else if (endsNow)
+            {
+                _owner.OnPeerEnded();
+            }
+
+            if (!_isSendPending || _end.IsClosed)
+                return;
+            _isSendPending = false;
+            _owner.OnWritable();
+        }
+    }
+}

@@ -1,0 +1,29 @@
+namespace AkkaKv.Simulation.Machines;
+
+/// <summary>The clocks and the speed of a machine. They outlive its processes, and faults change them.</summary>
+internal sealed class Hardware
+{
+    /// <summary>The time of day at true time 0.</summary>
+    public static readonly DateTimeOffset Origin = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>The rate of the monotonic clocks; 1 is exact.</summary>
+    public double ClockRate { get; init; } = 1;
+
+    /// <summary>The monotonic clocks at true time 0.</summary>
+    public long UptimeMs { get; init; }
+
+    /// <summary>The error of the time of day.</summary>
+    public long DateErrorMs { get; set; }
+
+    /// <summary>Time for which the machine was suspended. Only the lease clock and the time of day count it.</summary>
+    public long SuspendedNs { get; set; }
+
+    /// <summary>
+    /// Processor time per reading of a clock, the only cost that the simulator charges. Work that is sliced by time reads a clock as it goes, so a large value
+    /// splits even a small snapshot or slot move into many slices.
+    /// </summary>
+    public long ClockReadingNs { get; set; } = 200;
+
+    /// <summary>The longest time until background work, such as a write or an fsync, is done.</summary>
+    public long BackgroundDelayMaxUs { get; set; } = 500;
+}

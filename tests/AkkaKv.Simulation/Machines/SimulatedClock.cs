@@ -1,0 +1,29 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Simulation.Machines;
+
+/// <summary>The clocks of one process.</summary>
+internal sealed class SimulatedClock(Life life, Hardware hardware) : IClock
+{
+    /// <summary>Each clock has an origin of its own, so that code that mixes their readings fails here.</summary>
+    private const long PreciseOriginMs = 70_000_000, LeaseOriginMs = 900_000_000;
+
+    public long MonotonicMs => hardware.UptimeMs + (Scaled(Read() - hardware.SuspendedNs) / 1_000_000);
+
+    public long Nanoseconds => ((hardware.UptimeMs + PreciseOriginMs) * 1_000_000) + Scaled(Read() - hardware.SuspendedNs);
+
+    public long LeaseMs => hardware.UptimeMs + LeaseOriginMs + (Scaled(Read()) / 1_000_000);
+
+    public DateTimeOffset UtcNow => Hardware.Origin.AddTicks((Read() / TimeSpan.NanosecondsPerTick) + (hardware.DateErrorMs * TimeSpan.TicksPerMillisecond));
+
+    /// <summary>The true duration of a delay that is measured on these clocks.</summary>
+    public long TrueUs(TimeSpan delay) => (long)Math.Ceiling(delay.TotalMicroseconds / hardware.ClockRate);
+
+    private long Scaled(long nanoseconds) => (long)(nanoseconds * hardware.ClockRate);
+
+    private long Read()
+    {
+        life.Spend(hardware.ClockReadingNs);
+        return life.NowNs;
+    }
+}

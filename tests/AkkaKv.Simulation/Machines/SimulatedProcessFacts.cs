@@ -1,0 +1,19 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Simulation.Machines;
+
+/// <summary>Constants, because INFO prints them and its length affects the network.</summary>
+internal sealed class SimulatedProcessFacts : IProcess
+{
+    public static readonly SimulatedProcessFacts Instance = new();
+
+    public ProcessIdentity Identity { get; } = new(1, "akkakv", "Simulation", 8L << 30);
+
+    public (long Count, TimeSpan Pauses) Collections => default;
+
+    public long ThreadProcessorNanoseconds => 0;
+
+    public ProcessUsage MeasureUsage() => new(64L << 20, 8L << 20, TimeSpan.Zero, TimeSpan.Zero);
+
+    public long RaiseOpenFileLimit(long wanted) => wanted;
+}

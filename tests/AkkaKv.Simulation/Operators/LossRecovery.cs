@@ -1,0 +1,47 @@
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>What the manual tells an operator to do when a majority of a shard has lost data.</summary>
+internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
+{
+    private const long AttemptMs = 15_000;
+
+    /// <summary>Returns what is still missing after the timeout, or null.</summary>
+    public string? Run(long timeoutMs)
+    {
+        world.Count("accept-data-loss");
+        world.Workload.AllowLoss();
+        string? missing;
+        var endMs = world.Queue.NowMs + timeoutMs;
+        do
+        {
+            // A node whose files are damaged exits until it has evidence of a complete copy, so it gets an empty disk.
+            foreach (var node in world.DataHosts.Where(node => node.FailedStarts > 2))
+            {
+                node.Kill();
+                node.Wipe();
+            }
+            AcceptLosses();
+            missing = convergence.Await(AttemptMs);
+        }
+        while (missing is not null && world.Queue.NowMs < endMs);
+
+        world.Workload.EndLoss();
+        return missing;
+    }
+
+    private void AcceptLosses()
+    {
+        var sentinel = world.Random.Pick([.. world.SentinelHosts]);
+        world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
+        {
+            foreach (var master in masters?.Items ?? [])
+            {
+                if (!world.Monitoring.Masters.Any(host => host.Address == master[3].Text))
+                    world.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
+            }
+        });
+    }
+}

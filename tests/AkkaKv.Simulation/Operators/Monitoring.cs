@@ -1,0 +1,87 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>A data node's answer to INFO.</summary>
+internal sealed class NodeInfo(string text, long askedAtMs)
+{
+    public long AskedAtMs => askedAtMs;
+
+    public bool IsMaster => this["role"] == "master";
+
+    public string MasterHost => this["master_host"];
+
+    public QuorumReport? Quorum => QuorumReport.TryRead(this["quorum_standing"]);
+
+    /// <summary>A master that may write, or a replica whose link is up.</summary>
+    public bool IsAtWork => IsMaster ? this["write_lease"] == "held" && this["quorum_serving"] != "0" : this["master_link_status"] == "up";
+
+    /// <summary>A field's value; empty if it is missing.</summary>
+    public string this[string field]
+    {
+        get
+        {
+            var start = text.IndexOf($"\n{field}:", StringComparison.Ordinal);
+            return start < 0 ? "" : text[(start + field.Length + 2)..text.IndexOf('\r', start)];
+        }
+    }
+
+    public override string ToString() => text.ReplaceLineEndings(" ");
+}
+
+/// <summary>Asks each data node for its INFO twice a second. Faults and operators choose their targets by it, and checkers judge by it.</summary>
+internal sealed class Monitoring(ClusterWorld world)
+{
+    private const long PeriodMs = 500;
+    private const long TimeoutMs = 1_000;
+
+    private readonly Dictionary<Host, NodeInfo> _infos = [];
+
+    /// <summary>A node has answered.</summary>
+    public event Action<Host, NodeInfo>? Heard;
+
+    /// <summary>The masters that serve.</summary>
+    public IEnumerable<Host> Masters => world.DataHosts.Where(host => InfoOf(host) is { IsMaster: true, IsAtWork: true });
+
+    /// <summary>The last answer; null if the last question got none, or the process has ended since.</summary>
+    public NodeInfo? InfoOf(Host host) => _infos.GetValueOrDefault(host);
+
+    /// <summary>The data nodes that replicate the same data as this one, as far as is known; itself included.</summary>
+    public List<Host> ShardOf(Host node)
+    {
+        if (world.Options.Layout != Layout.FoundShards)
+            return [.. world.DataHosts.Where(host => host.Plan.Shard == node.Plan.Shard).Append(node).Distinct()];
+        var members = InfoOf(node)?.Quorum?.Members ?? [];
+        return [.. world.DataHosts.Where(host => members.Contains(host.Plan.DataAddress)).Append(node).Distinct()];
+    }
+
+    public void Start()
+    {
+        world.Ended += host => _infos.Remove(host);
+        foreach (var host in world.Hosts.Where(host => host.HasData))
+            Poll(host, world.Cli.Connect(host, Topology.DataPort));
+    }
+
+    private void Poll(Host host, Workloads.ClientLink link)
+    {
+        var (askedAtMs, process) = (world.Queue.NowMs, host.Process);
+        if (process is null)
+        {
+            link.Close();
+            world.Queue.AfterMs(PeriodMs, () => Poll(host, link));
+            return;
+        }
+
+        link.Call(["INFO", "replication"], TimeoutMs, reply =>
+        {
+            _infos.Remove(host);
+            if (reply is { IsError: false } && host.Process == process)
+            {
+                _infos[host] = new NodeInfo(reply.Text, askedAtMs);
+                Heard?.Invoke(host, _infos[host]);
+            }
+            world.Queue.AfterMs(PeriodMs, () => Poll(host, link));
+        });
+    }
+}

@@ -1,0 +1,71 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Failures;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>An operator replaces masters, has files written, and changes the members of a quorum.</summary>
+internal static class NodeActions
+{
+    public static readonly Fault[] All =
+    [
+        new("failover", (scene, host) => AtNode(scene, host, "FAILOVER", "TIMEOUT", "2000")),
+        new("sentinel-failover", (scene, _) => AtSentinel(scene, "FAILOVER", "COORDINATED")),
+        new("forced-failover", (scene, _) => AtSentinel(scene, "FAILOVER")),
+        new("sentinel-reset", (scene, _) => AtSentinel(scene, "RESET")),
+        new("save", (scene, host) => AtNode(scene, host, "BGSAVE")),
+        new("rewrite", (scene, host) => AtNode(scene, host, "BGREWRITEAOF")) { Fits = options => options.AppendFsync is not null },
+        new("replace-member", ReplaceMember) { Fits = options => options is { Layout: Layout.OneMaster, HasQuorum: true } },
+    ];
+
+    /// <summary>Asks a sentinel for the names of its masters.</summary>
+    public static void AskMasterNames(ClusterWorld world, Host sentinel, Action<List<string>> done) =>
+        world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], reply => done([.. (reply?.Items ?? []).Select(master => master[1].Text)]));
+
+    private static bool AtNode(FaultScene scene, Host host, params string[] command)
+    {
+        if (host.HasData)
+            scene.World.Cli.Order(host, command);
+        return host.HasData;
+    }
+
+    private static bool AtSentinel(FaultScene scene, string subcommand, params string[] options)
+    {
+        var sentinel = scene.Pick(scene.World.SentinelHosts)!;
+        AskMasterNames(scene.World, sentinel, names =>
+        {
+            if (scene.Pick(names) is { } name)
+                scene.World.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", subcommand, name, .. options]);
+        });
+        return true;
+    }
+
+    /// <summary>The manual's steps: start the new node with the new list, tell the master, and write the list into all files. The former member keeps running as a replica.</summary>
+    private static bool ReplaceMember(FaultScene scene, Host host)
+    {
+        var world = scene.World;
+        var members = world.Topology.QuorumNodes;
+        if (!members.Contains(host.Plan) || world.Monitoring.Masters.FirstOrDefault() is not { } master || master == host
+            || world.Hosts.FirstOrDefault(other => other is { HasData: true, IsWanted: false }) is not { } added || !scene.Budget.TrySpend(added))
+        {
+            return false;
+        }
+
+        world.Topology.QuorumNodes = [.. members.Where(member => member != host.Plan), added.Plan];
+        added.IsWanted = true;
+        added.Start();
+        TellMaster(world);
+        return true;
+    }
+
+    private static void TellMaster(ClusterWorld world)
+    {
+        const long RetryMs = 1_000;
+        var router = world.Hosts.First(host => host.HasRouter);
+        var list = string.Join(' ', world.Topology.QuorumNodes.Select(member => member.DataAddress));
+        world.Cli.Order(router, Topology.RouterPort, ["CONFIG", "SET", "quorum-nodes", list], reply =>
+        {
+            if (reply is not { IsError: false })
+                world.Queue.AfterMs(RetryMs, () => TellMaster(world));
+        });
+    }
+}
