@@ -1,46 +1,36 @@
-using System.Collections;
-using Akka.Actor;
+using AkkaKv.Node;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>
-/// The sentinels of the cluster, for a data node that has something to tell them. Membership names them; the seed nodes are asked from the beginning on, because a node that was killed and
-/// started again is let in only when the others have agreed that its former process is gone, which may take ten seconds, and it can be the master long before.
-/// </summary>
-/// <param name="context">The actor that speaks to them.</param>
-internal sealed class SentinelVoices(IActorContext context) : IEnumerable<ICanTell>
+/// <summary>The sentinels that a data node talks to: those among the members, and the seed nodes.</summary>
+/// <remarks>
+/// A node that was killed and restarted becomes a member only when the others have agreed that its former process is gone. That may take ten seconds, and the node can be the master long
+/// before. A seed node that is not a sentinel has no such actor, and drops the messages.
+/// </remarks>
+internal sealed class SentinelVoices(IClusterLinks links)
 {
-    private readonly IMembership _membership = context.GetMembership();
-    private readonly Dictionary<Address, ICanTell> _sentinels = [];
-    private IDisposable? _subscription;
+    private readonly Dictionary<HostPort, IMailbox> _sentinels = links.Seeds.Distinct().ToDictionary(seed => seed, seed => links.At(seed, ActorNames.Sentinel));
 
-    /// <summary>Begins to listen to membership; its events are to be given to <see cref="Observe"/>.</summary>
-    public void Subscribe()
+    /// <summary>Their mailboxes.</summary>
+    public IEnumerable<IMailbox> All => _sentinels.Values;
+
+    /// <summary>A member's status has changed. Returns true if it is a sentinel that was not known.</summary>
+    public bool Observe(HostPort node, IReadOnlyList<string> roles, ClusterMemberStatus status)
     {
-        // A seed node with other roles has no such actor, and does not hear it.
-        foreach (var seed in _membership.Seeds)
-            _sentinels[seed] = _membership.At(seed, "sentinel");
-        _subscription = _membership.Subscribe(context.Self);
-    }
-
-    /// <summary>Listens no longer.</summary>
-    public void Unsubscribe() => _subscription?.Dispose();
-
-    /// <summary>A member comes or goes; true if it is a sentinel that was not known.</summary>
-    public bool Observe(ClusterMember member)
-    {
-        var address = member.Address;
-        if (member.Status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)
+        if (status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)
         {
-            if (!_membership.Seeds.Contains(address))
-                _sentinels.Remove(address);
+            if (!links.Seeds.Contains(node))
+                _sentinels.Remove(node);
             return false;
         }
-        return member.Roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(address, _membership.At(address, "sentinel"));
+        return roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(node, links.At(node, ActorNames.Sentinel));
     }
 
-    /// <inheritdoc/>
-    public IEnumerator<ICanTell> GetEnumerator() => _sentinels.Values.GetEnumerator();
-
-    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    /// <summary>Sends a message to each of them.</summary>
+    public void TellAll(object message)
+    {
+        foreach (var sentinel in _sentinels.Values)
+            sentinel.Post(message);
+    }
 }

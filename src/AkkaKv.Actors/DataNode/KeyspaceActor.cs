@@ -510,7 +510,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, ISavingHost, IR
             NodeTimeoutMs = _nodeTimeoutMs,
         };
         var now = _machine.Clock.MonotonicMs;
-        if (status == _told && now - _toldAt < NodeActor.RepeatInterval.TotalMilliseconds)
+        if (status == _told && now - _toldAt < NodeAnnouncer.RepeatInterval.TotalMilliseconds)
             return;
         _told = status;
         _toldAt = now;

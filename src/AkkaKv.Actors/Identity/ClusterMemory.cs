@@ -1,5 +1,4 @@
-using Akka.Actor;
-using Akka.Event;
+using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Node;
@@ -21,8 +20,8 @@ internal sealed class ClusterMemory
     private readonly DataWitness? _witness;
     private readonly ClusterIdChoice? _choice;
     private readonly bool _hasShards;
-    private ILoggingAdapter _log = NoLogger.Instance;
-    private IActorRef _owner = ActorRefs.Nobody;
+    private readonly ITurnScheduler _turns;
+    private readonly ILog _log;
     private ClusterRecord _durable;
     private bool _isWriting;
     private volatile bool _isFileBusy;
@@ -31,9 +30,9 @@ internal sealed class ClusterMemory
 
     /// <summary>Reads the process's record.</summary>
     /// <exception cref="Composition.NodeStartException">The file is damaged or cannot be read.</exception>
-    public ClusterMemory(NodeSettings settings, Machine machine)
+    public ClusterMemory(NodeSettings settings, ITurnScheduler turns, Machine machine, ILog log)
     {
-        _machine = machine;
+        (_turns, _machine, _log) = (turns, machine, log);
         _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
         _hasShards = settings.HasShards;
@@ -47,11 +46,14 @@ internal sealed class ClusterMemory
         }
     }
 
+    /// <summary>A write has ended.</summary>
+    public event Action? Saved;
+
     /// <summary>What the process knows; the disk may be behind.</summary>
     public ClusterRecord Record { get; private set; }
 
-    /// <summary>The version of the slot map on the disk; 0: none.</summary>
-    public long DurableMapVersion => _durable.Map?.Version ?? 0;
+    /// <summary>What the keyspace and the sentinel of this process must know.</summary>
+    public ClusterRemembered Remembered => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
     public ForeignNodes Foreign { get; private set; } = ForeignNodes.None;
@@ -59,18 +61,18 @@ internal sealed class ClusterMemory
     /// <summary>Whether the id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
-    /// <summary>The node's actor has started. It gets a <see cref="Written"/> for each write.</summary>
-    public void Attach(IActorRef owner, ILoggingAdapter log) => (_owner, _log) = (owner, log);
+    /// <summary>Whether a node with these settings remembers its cluster. A router has no directory.</summary>
+    public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) => settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
 
-    /// <summary>The node's actor stops. The directory may be put aside next, or opened by the next incarnation.</summary>
-    public void Detach() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
+    /// <summary>Waits for a running write, because the directory may next be put aside or opened again.</summary>
+    public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
     /// <summary>The announcement with what this process remembers.</summary>
     public NodeAnnouncement Describe(NodeAnnouncement self) =>
         self with { ClusterId = Record.ClusterId, Witness = _witness is null ? null : _witness with { MapVersion = Record.Map?.Version ?? 0 } };
 
     /// <summary>A process has announced itself.</summary>
-    public void Hear(NodeAnnouncement other, Address address, long now)
+    public void Hear(NodeAnnouncement other, HostPort address, long now)
     {
         if (IsPending)
             LearnFrom(other, now);
@@ -87,7 +89,7 @@ internal sealed class ClusterMemory
     }
 
     /// <summary>The process at this address has left or was replaced.</summary>
-    public void Forget(Address address) => Foreign = Foreign.With(address, isForeign: false);
+    public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
     /// <summary>To be called every second.</summary>
     /// <param name="knowsSlots">Whether the sentinels have agreed on a slot map. A new id waits for it, because that waits for the data nodes of all shards.</param>
@@ -132,16 +134,6 @@ internal sealed class ClusterMemory
         }
 
         return true;
-    }
-
-    /// <summary>A write has ended. After a failure the next <see cref="Tick"/> tries again.</summary>
-    public void OnWritten(Written written)
-    {
-        _isWriting = false;
-        if (!Succeeded(written.Problem))
-            return;
-        _durable = written.Record;
-        Save();
     }
 
     private static DataWitness WitnessOf(NodeSettings settings)
@@ -189,14 +181,27 @@ internal sealed class ClusterMemory
     {
         if (_isWriting || ReferenceEquals(Record, _durable))
             return;
-        var (record, owner) = (Record, _owner);
+        var record = Record;
         _isWriting = _isFileBusy = true;
         _machine.Workers.Run(() =>
         {
             var problem = _file.Write(record);
             _isFileBusy = false;
-            owner.Tell(new Written(record, problem), ActorRefs.NoSender);
+            _turns.Post(() => OnWritten(record, problem));
         });
+    }
+
+    /// <summary>After a failure the next <see cref="Tick"/> tries again.</summary>
+    private void OnWritten(ClusterRecord record, string? problem)
+    {
+        _isWriting = false;
+        if (Succeeded(problem))
+        {
+            _durable = record;
+            Save();
+        }
+
+        Saved?.Invoke();
     }
 
     private bool Succeeded(string? problem)
@@ -208,9 +213,4 @@ internal sealed class ClusterMemory
         _isFailing = problem is not null;
         return !_isFailing;
     }
-
-    /// <summary>A write of the file has ended.</summary>
-    /// <param name="Record">What was to be written.</param>
-    /// <param name="Problem">What went wrong; null: it is durable.</param>
-    internal sealed record Written(ClusterRecord Record, string? Problem);
 }

@@ -1,22 +1,22 @@
 using System.Collections.Immutable;
-using Akka.Actor;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Identity;
 
 /// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
 /// <param name="Addresses">Their addresses.</param>
-internal sealed record ForeignNodes(ImmutableHashSet<Address> Addresses)
+internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
 {
     /// <summary>There are none.</summary>
     public static readonly ForeignNodes None = new([]);
 
     /// <summary>Whether the process at this address is one of them.</summary>
-    public bool Has(Address address) => !Addresses.IsEmpty && Addresses.Contains(address);
+    public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
     /// <summary>The same with or without this address.</summary>
-    public ForeignNodes With(Address address, bool isForeign) => Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
+    public ForeignNodes With(HostPort address, bool isForeign) => Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
 /// <summary>What the node's actor tells the keyspace and the sentinel of its own process about their cluster.</summary>

@@ -18,18 +18,19 @@ internal sealed class PulseActor : HandlerActor
     private const long WorthSayingMs = 100;
 
     private readonly Machine _machine = Context.GetMachine();
-    private readonly SentinelVoices _sentinels = new(Context);
+    private readonly SentinelVoices _sentinels = new(new ActorClusterLinks(Context, Context.Self));
     private readonly KeyspaceProbe _probe;
     private readonly GatewaySettings _gateway;
     private readonly TimeSpan _interval;
     private ICancelable? _looking;
+    private IDisposable? _subscription;
 
     public PulseActor(NodeSettings settings, IActorRef keyspace)
     {
         (_gateway, _interval) = (settings.Gateway, settings.Cluster.PulseInterval);
         _probe = new KeyspaceProbe(keyspace.AsMailbox(), _machine.Workers);
-        Receive<ClusterMember>(e => _sentinels.Observe(e));
-        Receive<KeyspaceAtWork>(TellSentinels);
+        Receive<ClusterMember>(member => _sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
+        Receive<KeyspaceAtWork>(_sentinels.TellAll);
     }
 
     /// <summary>How to make one.</summary>
@@ -38,7 +39,7 @@ internal sealed class PulseActor : HandlerActor
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        _sentinels.Subscribe();
+        _subscription = Context.GetMembership().Subscribe(Self);
         var self = Self;
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(_interval, _interval, () => Look(self));
     }
@@ -47,7 +48,7 @@ internal sealed class PulseActor : HandlerActor
     protected override void PostStop()
     {
         _looking?.Cancel();
-        _sentinels.Unsubscribe();
+        _subscription?.Dispose();
     }
 
     /// <summary>On the scheduler's thread: while all is well nobody is woken to see that.</summary>
@@ -56,11 +57,5 @@ internal sealed class PulseActor : HandlerActor
         var forMs = Math.Max(_probe.Look(_machine.Clock.MonotonicMs), _machine.Network.LongestStallMs);
         if (forMs >= WorthSayingMs)
             self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
-    }
-
-    private void TellSentinels(KeyspaceAtWork word)
-    {
-        foreach (var sentinel in _sentinels)
-            sentinel.Tell(word, Self);
     }
 }

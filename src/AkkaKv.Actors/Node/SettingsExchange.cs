@@ -1,46 +1,62 @@
-using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Commands.Cluster;
+using AkkaKv.Node;
 using AkkaKv.Platform;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary>The keyspace's part in fetching the cluster's users and settings; see <see cref="SettingsWait"/>.</summary>
-internal static class SettingsExchange
+/// <summary>Fetches the cluster's users and settings from other data nodes while the keyspace wants them, and serves such requests; see <see cref="SettingsWait"/>.</summary>
+internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinMemory rejoin, ITurnScheduler turns, Machine machine)
 {
-    /// <summary>Asks the keyspace whether it still wants them; answered with <see cref="Looked"/>.</summary>
-    /// <param name="Node">The node's actor.</param>
-    /// <param name="Clock">The time.</param>
-    public sealed record Look(IActorRef Node, IClock Clock) : IKeyspaceWork
+    /// <summary>Only masters answer, and this node does not know which members they are.</summary>
+    private const int AskedNodesMax = 8;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Asks other nodes again and again, until the keyspace wants nothing more.</summary>
+    public void Fetch() => keyspace.Post(new Check(machine.Clock, () => turns.Post(AskOthers)));
+
+    /// <summary>Another node asks for them.</summary>
+    public void OnAsked(IMailbox asker) => keyspace.Post(new Give(asker));
+
+    /// <summary>Another node has answered.</summary>
+    public void OnTold(SettingsTold told) => keyspace.Post(new Take(told));
+
+    private void AskOthers()
     {
-        /// <inheritdoc/>
-        public void Execute(KeyspaceTurn turn) =>
-            Node.Tell(new Looked(turn.Engine.Cluster?.SettingsWait?.Look(turn.Engine, Clock.MonotonicMs) == true), ActorRefs.NoSender);
+        turns.StartTimer(nameof(SettingsExchange), Interval, Fetch);
+        if (rejoin.Shards.Map is null)
+            return;
+        HostPort[] others = [.. members.With(RoleNames.Data)];
+        machine.Random.Shuffle(others.AsSpan());
+        var question = announcer.Announcement with { AsksForSettings = true };
+        foreach (var node in others.Take(AskedNodesMax))
+            messenger.Tell(node, question);
     }
 
-    /// <summary>The answer to <see cref="Look"/>.</summary>
-    /// <param name="AreWanted">Other nodes are to be asked.</param>
-    public sealed record Looked(bool AreWanted);
-
-    /// <summary>Another node asks for them. Only a master that has slots answers, and not one that may have been replaced.</summary>
-    /// <param name="Asker">That node's actor.</param>
-    /// <param name="Node">This node's actor.</param>
-    public sealed record Give(IActorRef Asker, IActorRef Node) : IKeyspaceWork
+    private sealed record Check(IClock Clock, Action WhenWanted) : IKeyspaceWork
     {
-        /// <inheritdoc/>
         public void Execute(KeyspaceTurn turn)
         {
-            if (SettingsWait.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
-                Asker.Tell(new SettingsTold([.. turn.Engine.GetShardSettings()]), Node);
+            if (turn.Engine.Cluster?.SettingsWait?.Look(turn.Engine, Clock.MonotonicMs) == true)
+                WhenWanted();
         }
     }
 
-    /// <summary>Another node has answered.</summary>
-    /// <param name="Told">Its answer.</param>
-    public sealed record Take(SettingsTold Told) : IKeyspaceWork
+    /// <summary>Only a master that has slots answers, and not one that may have been replaced.</summary>
+    private sealed record Give(IMailbox Asker) : IKeyspaceWork
     {
-        /// <inheritdoc/>
+        public void Execute(KeyspaceTurn turn)
+        {
+            if (SettingsWait.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
+                Asker.Post(new SettingsTold([.. turn.Engine.GetShardSettings()]));
+        }
+    }
+
+    private sealed record Take(SettingsTold Told) : IKeyspaceWork
+    {
         public void Execute(KeyspaceTurn turn) => turn.Engine.Cluster?.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
     }
 }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using AkkaKv.Actors.Node;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.Node;
 
@@ -8,7 +8,7 @@ public sealed class ClusterNodesTests
     private const long Before = 1;
     private const long Now = 2;
 
-    private static readonly Address Place = new("akka.tcp", "akkakv", "127.0.0.1", 7021);
+    private static readonly HostPort Place = new("127.0.0.1", 7021);
 
     private readonly ClusterNodes _nodes = new();
 

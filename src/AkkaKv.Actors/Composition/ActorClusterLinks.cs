@@ -1,0 +1,41 @@
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Presents the <see cref="IMembership"/> to the cores of one actor.</summary>
+/// <param name="context">The actor.</param>
+/// <param name="sender">The sender of all messages; null: none.</param>
+internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender) : IClusterLinks
+{
+    private readonly IMembership _membership = context.GetMembership();
+    private readonly Address _local = context.Self.Path.Address;
+
+    /// <inheritdoc/>
+    public HostPort Self => _membership.SelfAddress.ToHostPort();
+
+    /// <inheritdoc/>
+    public IEnumerable<HostPort> Seeds => _membership.Seeds.Select(seed => seed.ToHostPort());
+
+    /// <inheritdoc/>
+    public IEnumerable<HostPort> OthersWith(string role) =>
+        _membership.Members.Where(member => member.Roles.Contains(role)).Select(member => member.Address.ToHostPort()).Where(node => node != Self);
+
+    /// <inheritdoc/>
+    public IMailbox At(HostPort node, string actorName) => _membership.At(AddressOf(node), actorName).AsMailbox(sender);
+
+    /// <summary>The reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
+    public Address AddressOf(HostPort node) => node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
+}
+
+/// <summary>Translates Akka's addresses. All nodes of a cluster have the same protocol and system name.</summary>
+internal static class NodeAddresses
+{
+    /// <summary>The cluster port. A local address has an empty host.</summary>
+    public static HostPort ToHostPort(this Address address) => new(address.Host ?? "", address.Port ?? 0);
+
+    /// <summary>The node on which an actor runs.</summary>
+    public static HostPort GetNode(this IActorRef actor) => actor.Path.Address.ToHostPort();
+}

@@ -1,0 +1,30 @@
+namespace AkkaKv.Node;
+
+/// <summary>Runs a core's work in a later turn of its actor, so that the work needs no locks. Work is dropped when the actor stops or restarts.</summary>
+public interface ITurnScheduler
+{
+    /// <summary>Runs the work after the messages that are waiting now. Safe from any thread, unlike the other members.</summary>
+    void Post(Action work);
+
+    /// <summary>Runs the work once after a delay. It replaces a timer with the same name.</summary>
+    void StartTimer(string name, TimeSpan delay, Action work);
+
+    /// <summary>Runs the work after a delay, and then at an interval. It replaces a timer with the same name.</summary>
+    void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work);
+
+    /// <summary>The timer's work does not run any more, even if it is due already.</summary>
+    void CancelTimer(string name);
+}
+
+/// <summary>Timers for state machines that name their next deadline.</summary>
+public static class TurnSchedulerExtensions
+{
+    /// <summary>Runs the work at a deadline in milliseconds, but in a millisecond at the earliest. <see cref="long.MaxValue"/> cancels the timer.</summary>
+    public static void SetDeadline(this ITurnScheduler turns, string name, long deadlineMs, long nowMs, Action work)
+    {
+        if (deadlineMs == long.MaxValue)
+            turns.CancelTimer(name);
+        else
+            turns.StartTimer(name, TimeSpan.FromMilliseconds(Math.Max(1, deadlineMs - nowMs)), work);
+    }
+}
