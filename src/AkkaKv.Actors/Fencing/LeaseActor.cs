@@ -3,6 +3,7 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Actors.Durability;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 

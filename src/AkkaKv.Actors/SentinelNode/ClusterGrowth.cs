@@ -1,6 +1,5 @@
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -11,10 +10,11 @@ namespace AkkaKv.Actors.SentinelNode;
 /// How a cluster with shards arranges itself: a master whose shard is not declared at this sentinel is watched from now on, and shards that have too much give something to those that have too little.
 /// </summary>
 /// <param name="settings">The sentinel's settings.</param>
+/// <param name="profile">The sentinel's options.</param>
 /// <param name="masters">The watched masters.</param>
 /// <param name="places">The nodes' places, where nobody declares the shards.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters masters, ClusterPlaces? places, ILoggingAdapter log)
+internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ClusterPlaces? places, ILog log)
 {
     /// <summary>Time for a shard's master to report, and for every sentinel to hear the same replicas.</summary>
     private const long MasterlessMaxMs = 5_000;
@@ -67,7 +67,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
 
         // A shard that begins anew counts on from the failovers of the lost one. Otherwise everybody would keep its last master for the newer one.
         if (view.Find(name) is { Epoch: > 0 } lost)
-            masters.Find(name)?.Tell(new ConfigurationRecalled(address, lost.Epoch + 1));
+            masters.Find(name)?.Post(new ConfigurationRecalled(address, lost.Epoch + 1));
     }
 
     /// <summary>A master tells its load. Returns what is to be moved now; null: nothing.</summary>
@@ -89,8 +89,8 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
 
     private void TakeOptions()
     {
-        _sharing.IsOn = masters.Options.Balance != false;
-        _sharing.Except = masters.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        _sharing.IsOn = profile.Options.Balance != false;
+        _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>
@@ -118,6 +118,6 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelMasters maste
     {
         _joined.Add(name);
         _masterless.Remove(name);
-        masters.Watch(SentinelConfiguration.Master(settings.Sentinel.MasterDefaults) with { Name = name, Address = master });
+        masters.Watch(profile.MasterDefaults with { Name = name, Address = master });
     }
 }

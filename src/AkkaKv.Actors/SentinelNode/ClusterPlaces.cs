@@ -1,6 +1,5 @@
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -11,15 +10,14 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="wanted">How large the shards are to be.</param>
 /// <param name="masters">The watched masters.</param>
-/// <param name="membership">Finds the nodes' actors.</param>
+/// <param name="slots">The slot map and the shards.</param>
+/// <param name="links">Reaches the nodes.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, SentinelMasters masters, IMembership membership, ILoggingAdapter log) : IPlaceEffects
+internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IPlaceEffects
 {
-    private readonly Dictionary<ShardNode, Address> _nodes = [];
-    private ShardPlaces? _places;
-    private SentinelSlots? _slots;
+    private readonly Dictionary<ShardNode, HostPort> _nodes = [];
 
-    private ShardPlaces Places => _places ??= new ShardPlaces(
+    private ShardPlaces Places => field ??= new ShardPlaces(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
     /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
@@ -29,14 +27,13 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     public bool GoesOn(Shard shard, long now) => Places.GoesOn(shard, now);
 
     /// <summary>A node says who it is, every second.</summary>
-    public void Hear(NodeAnnouncement announcement, IActorRef sender, SentinelSlots slots, long now)
+    public void Hear(NodeAnnouncement announcement, HostPort address, long now)
     {
-        _slots = slots;
         if (announcement.Roles.Contains(RoleNames.Data))
         {
             var node = new ShardNode(announcement.Host, announcement.Port);
             masters.Settle(new InstanceAddress(announcement.Host, announcement.Port), announcement.MasterName);
-            _nodes[node] = sender.Path.Address;
+            _nodes[node] = address;
             Places.Hear(node, announcement.MasterName, now);
         }
 
@@ -56,16 +53,16 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);
 
-    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, "place", new PlaceTold(shardName, nodes));
+    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Place, new PlaceTold(shardName, nodes));
 
-    void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, "node", new QuorumNodesTold(shardName, string.Join(' ', members)));
+    void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, ActorNames.Node, new QuorumNodesTold(shardName, string.Join(' ', members)));
 
     void IPlaceEffects.Found(IReadOnlyList<string> shards)
     {
         if (settings.Membership?.Cluster.Shards is not { } declared)
-            _slots?.Found(SlotMap.Even(shards));
+            slots.Found(SlotMap.Even(shards));
         else if (declared.All(shard => shards.Contains(shard.Name)))
-            _slots?.Found(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
+            slots.Found(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
     }
 
     bool IPlaceEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
@@ -73,7 +70,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     void IPlaceEffects.End(string shardName)
     {
         masters.Unwatch(shardName);
-        _slots?.Forget(shardName);
+        slots.Forget(shardName);
     }
 
     void IPlaceEffects.Forget(ShardNode node) => _nodes.Remove(node);
@@ -83,6 +80,6 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     private void Tell(ShardNode node, string actor, NodeMessage message)
     {
         if (_nodes.TryGetValue(node, out var address))
-            membership.At(address, actor).Tell(message, ActorRefs.NoSender);
+            links.At(address, actor).Post(message);
     }
 }

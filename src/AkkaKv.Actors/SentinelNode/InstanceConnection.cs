@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Akka.Actor;
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -13,12 +13,12 @@ internal sealed class InstanceConnection : TcpConnection
     private const int UnreadMax = 4 * 1024 * 1024;
 
     private readonly int _link;
-    private readonly IActorRef _monitor;
+    private readonly IMailbox _monitor;
     private readonly ReplyReader _reader = new() { BulkLengthMax = UnreadMax };
     private readonly ConcurrentQueue<CommandTag> _awaited = new();
     private volatile bool _isDropped;
 
-    public InstanceConnection(ConnectedSocket connected, TrafficCounters traffic, int link, IActorRef monitor)
+    public InstanceConnection(ConnectedSocket connected, TrafficCounters traffic, int link, IMailbox monitor)
         : base(connected, traffic)
     {
         _link = link;
@@ -54,7 +54,7 @@ internal sealed class InstanceConnection : TcpConnection
             if (status == ParseStatus.Ok && IsMessage(value))
             {
                 if (!_isDropped)
-                    _monitor.Tell(new HelloHeard(value[2].Text), ActorRefs.NoSender);
+                    _monitor.Post(new HelloHeard(value[2].Text));
                 continue;
             }
             // A reply that nobody asked for breaks the order of all that follow, so it ends the link like any other nonsense.
@@ -64,7 +64,7 @@ internal sealed class InstanceConnection : TcpConnection
                 return false;
             }
             if (!_isDropped)
-                _monitor.Tell(new LinkReply(_link, tag, value), ActorRefs.NoSender);
+                _monitor.Post(new LinkReply(_link, tag, value));
         }
     }
 
@@ -76,6 +76,6 @@ internal sealed class InstanceConnection : TcpConnection
     protected override void OnClosed()
     {
         if (!_isDropped)
-            _monitor.Tell(new LinkEnded(_link), ActorRefs.NoSender);
+            _monitor.Post(new LinkEnded(_link));
     }
 }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -17,11 +17,11 @@ internal sealed class SentinelClientConnection : TcpConnection
     /// <summary>Events waiting for a listener that does not read; beyond it the listener is disconnected, as Redis does with 32 MB.</summary>
     private const long UnsentMax = 8 * 1024 * 1024;
 
-    private readonly IActorRef _sentinel;
+    private readonly IMailbox _sentinel;
     private readonly RequestParser _parser = new() { BulkLengthMax = ArgumentLengthMax };
     private readonly RequestBatch _batch = new();
 
-    public SentinelClientConnection(ConnectedSocket socket, TrafficCounters traffic, IActorRef sentinel)
+    public SentinelClientConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox sentinel)
         : base(socket, traffic) => _sentinel = sentinel;
 
     /// <summary>Reads on: everything told before is answered.</summary>
@@ -50,11 +50,10 @@ internal sealed class SentinelClientConnection : TcpConnection
         InputStart = consumed;
         if (requests.Count == 0 && status != ParseStatus.Error)
             return true;
-        _sentinel.Tell(
-            new RequestsArrived(this, requests, status == ParseStatus.Error ? _parser.ErrorMessage : null), ActorRefs.NoSender);
+        _sentinel.Post(new RequestsArrived(this, requests, status == ParseStatus.Error ? _parser.ErrorMessage : null));
         return false;
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _sentinel.Tell(new ClientGone(this), ActorRefs.NoSender);
+    protected override void OnClosed() => _sentinel.Post(new ClientGone(this));
 }

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaKv.Commands.Access;
 using AkkaKv.Network;
 using AkkaKv.Platform;
@@ -11,13 +10,14 @@ namespace AkkaKv.Actors.SentinelNode;
 /// The clients of the sentinel's RESP port and what each of them waits for. Requests of one client are answered in order: while a monitor works at one,
 /// the next ones wait.
 /// </summary>
-/// <param name="masters">Who is watched.</param>
-/// <param name="facts">What INFO says about the process.</param>
+/// <param name="masters">The watched masters.</param>
+/// <param name="directory">What SENTINEL commands work on.</param>
+/// <param name="statistics">What INFO says about the process.</param>
 /// <param name="shutdown">What SHUTDOWN does.</param>
 /// <param name="access">The users.</param>
 /// <param name="clock">The time.</param>
 internal sealed class SentinelClients(
-    SentinelMasters masters, Func<SentinelClients, SentinelFacts> facts, Action shutdown, PortAccess access, IClock clock)
+    WatchedMasters masters, SentinelDirectory directory, SentinelStatistics statistics, Action shutdown, PortAccess access, IClock clock)
 {
     private readonly Dictionary<SentinelClientConnection, Client> _clients = [];
     private readonly Dictionary<long, Ticket> _tickets = [];
@@ -56,7 +56,7 @@ internal sealed class SentinelClients(
     public void Remove(SentinelClientConnection connection) => _clients.Remove(connection);
 
     /// <summary>The sections of INFO; all when none is named.</summary>
-    public string Describe(ReadOnlySpan<string> sections) => SentinelInfo.Write(sections, facts(this), masters.Masters);
+    public string Describe(ReadOnlySpan<string> sections) => SentinelInfo.Write(sections, statistics.Collect(this), masters.Masters);
 
     /// <summary>Ends all connections.</summary>
     public void Close()
@@ -173,7 +173,7 @@ internal sealed class SentinelClients(
                 break;
             case "publish":
                 if (SentinelGreeting.Parse(request[2]) is { } greeting)
-                    masters.Find(greeting.MasterName)?.Tell(new HelloHeard(request[2]));
+                    masters.Find(greeting.MasterName)?.Post(new HelloHeard(request[2]));
                 // Redis's sentinels answer 1 whatever it was.
                 reply.Integer(1);
                 break;
@@ -196,7 +196,7 @@ internal sealed class SentinelClients(
 
     private void Route(Client client, SentinelArguments request)
     {
-        if (SentinelCommands.ExecuteOrRoute(masters, request, client.Session.Reply) is not { } route)
+        if (SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
             return;
         if (route.MasterNames.Count == 0)
         {
@@ -207,7 +207,7 @@ internal sealed class SentinelClients(
         client.IsAwaiting = true;
         _tickets.Add(number, new Ticket(client, route));
         foreach (var name in route.MasterNames)
-            masters.Find(name)!.Tell(new ExecuteCommand(number, request, client.Session.Reply.RespVersion));
+            masters.Find(name)!.Post(new ExecuteCommand(number, request, client.Session.Reply.RespVersion));
     }
 
     private void CloseIfComplete(long number, Ticket ticket)

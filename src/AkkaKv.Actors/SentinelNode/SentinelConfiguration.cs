@@ -1,3 +1,4 @@
+using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -24,6 +25,18 @@ internal static class SentinelConfiguration
         var id = !settings.FindsVoters ? SentinelIds.Of(settings.Cluster.Name, settings.Name)
             : remembered?.MyId ?? (declared.Length > 0 ? declared : SentinelIds.Random(random));
         return (remembered ?? SentinelState.New(id)) with { MyId = id };
+    }
+
+    /// <summary>This sentinel's part in the agreement on the slot map; null if there are no shards.</summary>
+    public static SlotAgreement? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
+    {
+        if (!settings.HasShards || profile.Voters is not { } voters)
+            return null;
+        var seed = (ulong)machine.Random.Next(int.MaxValue);
+        return new SlotAgreement(profile.MyId, voters, state.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
+        {
+            Witnesses = new DataWitnesses(),
+        };
     }
 
     /// <summary>What is declared to be known of a master, for as long as nothing was learned of it; null for nothing.</summary>

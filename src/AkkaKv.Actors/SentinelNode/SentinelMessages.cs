@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Node;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -18,6 +19,14 @@ internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, in
 
 /// <summary>A monitor's reply, as the client shall read it.</summary>
 internal sealed record CommandAnswered(long Ticket, string MasterName, byte[] Reply);
+
+/// <summary>A master's message about its lease, on its way to the monitor.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="Master">Gets the answer.</param>
+internal sealed record LeaseMessageForwarded(LeaseMessage Message, IMailbox Master);
+
+/// <summary>A client has connected.</summary>
+internal sealed record ClientAccepted(ConnectedSocket Socket);
 
 /// <summary>A client sent something.</summary>
 /// <param name="Connection">The client.</param>

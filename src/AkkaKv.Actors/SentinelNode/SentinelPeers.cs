@@ -1,25 +1,27 @@
-using Akka.Actor;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Node;
 using AkkaKv.Sentinel;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>Where the other sentinels of the cluster are: learned from the nodes' announcements and from the messages themselves.</summary>
-internal sealed class SentinelPeers(string myId, IMembership membership)
+/// <summary>Where the other sentinels of the cluster are, learned from their nodes' announcements and from their own messages.</summary>
+internal sealed class SentinelPeers(string myId, IClusterLinks links)
 {
-    private readonly Dictionary<string, ICanTell> _peers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IMailbox> _peers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, InstanceAddress> _addresses = new(StringComparer.Ordinal);
 
     /// <summary>The sentinels met so far, with the addresses of their RESP ports.</summary>
     public IEnumerable<PeerFound> Found => _addresses.Select(known => new PeerFound(known.Key, known.Value));
 
-    /// <summary>A node told who it is. Returns the sentinel that it is, when it is one and this was not known.</summary>
-    public PeerFound? Meet(NodeAnnouncement announcement, IActorRef node)
+    /// <summary>A node has announced itself. Returns its sentinel, if it has one whose address was not known.</summary>
+    public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
             return null;
-        _peers[announcement.Id] = membership.At(node.Path.Address, "sentinel");
-        // A node with several roles announces the port of its data; where the sentinel's is, its own first message tells.
+        _peers[announcement.Id] = links.At(node, ActorNames.Sentinel);
+
+        // A node with several roles announces its data port. Its sentinel's first message names the sentinel's port.
         if (announcement.Roles.Contains(RoleNames.Data))
             return null;
         var address = new InstanceAddress(announcement.Host, announcement.Port);
@@ -29,24 +31,20 @@ internal sealed class SentinelPeers(string myId, IMembership membership)
         return new PeerFound(announcement.Id, address);
     }
 
-    /// <summary>A sentinel spoke: answers go to where it spoke from.</summary>
-    public void Heard(string id, IActorRef sentinel)
+    /// <summary>A sentinel has sent a message. Answers go to its sender.</summary>
+    public void Heard(string id, IMailbox sentinel)
     {
         if (id != myId)
             _peers[id] = sentinel;
     }
 
-    /// <summary>Tells one; a sentinel that is not known any more cannot be told.</summary>
-    public void Tell(string id, object message, IActorRef self)
-    {
-        if (_peers.TryGetValue(id, out var peer))
-            peer.Tell(message, self);
-    }
+    /// <summary>Tells one sentinel, if it is known.</summary>
+    public void Tell(string id, object message) => _peers.GetValueOrDefault(id)?.Post(message);
 
     /// <summary>Tells all.</summary>
-    public void TellAll(object message, IActorRef self)
+    public void TellAll(object message)
     {
         foreach (var peer in _peers.Values)
-            peer.Tell(message, self);
+            peer.Post(message);
     }
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
+using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
@@ -8,37 +9,28 @@ namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>The processes of users' scripts: does what the <see cref="ScriptQueue"/> decides, and tells it what became of them.</summary>
 /// <param name="self">The sentinel; told of <see cref="ScriptEnded"/>.</param>
+/// <param name="turns">The sentinel's timers.</param>
 /// <param name="publish">Logs and publishes an event.</param>
 /// <param name="clock">The time.</param>
-internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publish, IClock clock)
+internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Action<PublishEvent> publish, IClock clock) : IScriptRunner
 {
     private readonly ScriptQueue _queue = new();
     private readonly List<ScriptEffect> _outbox = [];
     private readonly Dictionary<long, Process> _processes = [];
 
-    /// <summary>Those that run or wait.</summary>
+    /// <inheritdoc/>
     public IReadOnlyList<ScriptJob> Jobs => _queue.Jobs;
 
-    /// <summary>How many run now.</summary>
+    /// <inheritdoc/>
     public int RunningCount => _queue.RunningCount;
 
-    /// <summary>When <see cref="Advance"/> is due.</summary>
-    public long NextDeadline => _queue.NextDeadline;
-
-    /// <summary>SENTINEL DEBUG changed how long they may take.</summary>
+    /// <inheritdoc/>
     public void Change(SentinelTimings timings) => _queue.Timings = timings;
 
     /// <summary>A script is to be run.</summary>
     public void Run(RunScript script)
     {
         _queue.Schedule(clock.SentinelMs(), script.Arguments, _outbox);
-        Perform();
-    }
-
-    /// <summary>Time has passed.</summary>
-    public void Advance()
-    {
-        _queue.Advance(clock.SentinelMs(), _outbox);
         Perform();
     }
 
@@ -50,6 +42,12 @@ internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publi
         var exit = ScriptExit.Of(process.ExitCode);
         process.Dispose();
         _queue.Ended(clock.SentinelMs(), ended.Number, exit.Code, exit.Signal, _outbox);
+        Perform();
+    }
+
+    private void Advance()
+    {
+        _queue.Advance(clock.SentinelMs(), _outbox);
         Perform();
     }
 
@@ -72,6 +70,7 @@ internal sealed class SentinelScripts(IActorRef self, Action<PublishEvent> publi
             }
         }
         _outbox.Clear();
+        turns.SetDeadline(nameof(SentinelScripts), _queue.NextDeadline, clock.SentinelMs(), Advance);
     }
 
     private void Start(ScriptJob job)

@@ -1,6 +1,5 @@
-using Akka.Actor;
-using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
@@ -13,14 +12,13 @@ namespace AkkaKv.Actors.SentinelNode;
 /// </summary>
 /// <param name="agreement">Its part in the agreement.</param>
 /// <param name="journal">The sentinel's memory.</param>
-/// <param name="scheduleWrite">Has the journal written soon.</param>
+/// <param name="writer">Writes it.</param>
 /// <param name="peers">The other sentinels.</param>
-/// <param name="self">This sentinel's actor.</param>
-/// <param name="tell">Tells all nodes.</param>
+/// <param name="ownNode">This node's actor, which tells all nodes.</param>
 /// <param name="clock">The time.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class SentinelSlots(
-    SlotAgreement agreement, SentinelStateJournal journal, Action scheduleWrite, SentinelPeers peers, IActorRef self, Action<ShardsTold> tell, IClock clock, ILoggingAdapter log)
+    SlotAgreement agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
 {
     /// <summary>How long the sentinel is without a map before it says why, and how often it says so again.</summary>
     private const long ExplainAfterMs = 5_000;
@@ -62,14 +60,14 @@ internal sealed class SentinelSlots(
     /// <param name="announcement">What it says.</param>
     /// <param name="node">Its actor.</param>
     /// <param name="clusterId">What this sentinel says about its own cluster.</param>
-    public void Hear(NodeAnnouncement announcement, IActorRef node, string clusterId)
+    public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
         if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
             return;
         witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
         var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
         if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
-            node.Tell(new SlotMapAsked(), self);
+            node.Post(new SlotMapAsked());
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
@@ -143,7 +141,7 @@ internal sealed class SentinelSlots(
         if (view == View)
             return;
         View = view;
-        tell(news);
+        ownNode.Post(news);
     }
 
     private void Perform()
@@ -155,13 +153,13 @@ internal sealed class SentinelSlots(
                 case RememberSlots remember:
                     _isWriting = true;
                     journal.Change(journal.State with { Slots = remember.Memory }, OnWritten);
-                    scheduleWrite();
+                    writer.Schedule();
                     break;
                 case TellOfSlots { SentinelId: { } id } one:
-                    peers.Tell(id, one.Message, self);
+                    peers.Tell(id, one.Message);
                     break;
                 case TellOfSlots all:
-                    peers.TellAll(all.Message, self);
+                    peers.TellAll(all.Message);
                     break;
                 case SlotsLearned learned:
                     Learn(View.With(learned.Map), new ShardsTold(learned.Map, []));

@@ -1,6 +1,7 @@
 using AkkaKv.Node;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.SentinelNode;
 
@@ -9,7 +10,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// of all shards pass through the sentinel's mailbox, and must not wait for an fsync. A change is reported as durable only
 /// after the write that contains it has returned. Used on the sentinel's turn.
 /// </summary>
-internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState state, IWorkers workers, ILog log)
+internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];
     private RunningWrite? _running;
@@ -21,8 +22,16 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
     /// <summary>Whether there are changes that no write has picked up.</summary>
     public bool IsDirty { get; private set; }
 
-    /// <summary>Gets what was written.</summary>
-    public Action<SentinelState> Written { get; set; } = _ => { };
+    /// <summary>Reads the sentinel's state. If it was started with a sentinel.conf, that file follows the state from now on.</summary>
+    /// <exception cref="FormatException">The state file is damaged.</exception>
+    public static SentinelStateJournal Open(NodeSettings settings, Machine machine, ILog log)
+    {
+        var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
+        var state = SentinelConfiguration.Identify(settings, file.Read(), machine.Random);
+        var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null } ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log) : null;
+        confFile?.Keep(state);
+        return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
+    }
 
     /// <summary>Changes the state; the callback comes when the change is durable.</summary>
     public void Change(SentinelState next, Action? whenDurable = null)
@@ -72,7 +81,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
         _whenDurable.RemoveRange(0, write.CallbackCount);
         foreach (var tell in durable)
             tell();
-        Written(write.State);
+        confFile?.Keep(write.State);
         return null;
     }
 
@@ -82,6 +91,13 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelState
         EndWrite();
         Perform(TakeChanges());
         return EndWrite();
+    }
+
+    /// <summary>Waits for the running write, because the sentinel's next incarnation reads the file.</summary>
+    public void Close()
+    {
+        EndWrite();
+        confFile?.Write();
     }
 
     private RunningWrite TakeChanges()

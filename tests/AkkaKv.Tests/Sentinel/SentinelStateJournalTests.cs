@@ -17,7 +17,7 @@ public sealed class SentinelStateJournalTests : IDisposable
     public SentinelStateJournalTests()
     {
         _file = new SentinelStateFile(SystemDisk.Instance, _directory.FullName);
-        _journal = new SentinelStateJournal(_file, SentinelState.New(new string('a', 40)), SystemWorkers.Instance, NoLogger.Instance.AsLog());
+        _journal = new SentinelStateJournal(_file, confFile: null, SentinelState.New(new string('a', 40)), SystemWorkers.Instance, NoLogger.Instance.AsLog());
     }
 
     public void Dispose() => _directory.Delete(recursive: true);

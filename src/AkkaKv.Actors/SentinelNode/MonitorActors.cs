@@ -1,0 +1,42 @@
+using Akka.Actor;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Actors.SentinelNode;
+
+/// <summary>Runs the monitors as watched children of the sentinel's actor.</summary>
+/// <param name="context">The sentinel's actor.</param>
+/// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
+/// <param name="traffic">Counts the bytes of those connections.</param>
+/// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
+internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost
+{
+    /// <summary>The mailbox that <see cref="Start"/> has returned for this actor, or an equal one.</summary>
+    public static IMailbox MailboxOf(IActorRef monitor) => new Child(monitor);
+
+    /// <summary>The actor behind a mailbox that <see cref="Start"/> has returned.</summary>
+    public static IActorRef ActorOf(IMailbox monitor) => ((Child)monitor).Actor;
+
+    /// <inheritdoc/>
+    public IMailbox Start(string masterName, Func<MasterMonitor> create) => new Child(context.Watch(
+        context.ActorOf(MonitorActor.Props(create, tls, traffic, slotMap).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher), ChildName(masterName))));
+
+    /// <inheritdoc/>
+    public void Stop(IMailbox monitor) => context.Stop(ActorOf(monitor));
+
+    /// <summary>Actor names allow fewer characters than masters' names, and a removed monitor may still be stopping when its master is added again.</summary>
+    private string ChildName(string masterName)
+    {
+        var name = Uri.EscapeDataString(masterName);
+        return context.Child(name).IsNobody() ? name : $"{name}-{context.GetMachine().Random.NextHex(32)}";
+    }
+
+    private sealed record Child(IActorRef Actor) : IMailbox
+    {
+        public void Post(object message) => Actor.Tell(message, ActorRefs.NoSender);
+    }
+}
