@@ -1,6 +1,5 @@
 using AkkaKv.Actors.Durability;
 using AkkaKv.Persistence.Aof;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Saving.Aof;
 
@@ -27,13 +26,14 @@ internal sealed class AofFeed
     private bool _keepsByFsync;
 
     /// <param name="context">The node.</param>
-    /// <param name="settings">The settings at the start.</param>
+    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="hasTimestamps"><c>aof-timestamp-enabled</c>.</param>
     /// <param name="commits">The replies that wait.</param>
     /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
-    public AofFeed(SavingContext context, PersistenceSettings settings, CommitGate commits, Action needsRewrite)
+    public AofFeed(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
     {
         (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
-        (_policy, _hasTimestamps) = (settings.Fsync, settings.AofTimestamps);
+        (_policy, _hasTimestamps) = (policy, hasTimestamps);
         _monitor = new AofMonitor(context.Log);
         _progress = new AofProgress(context.Keyspace, OnProgress);
         _atRoundEnd = new FsyncAtRoundEnd(context.Keyspace, Fsync);
@@ -87,6 +87,14 @@ internal sealed class AofFeed
         _commits.Use(null);
         _fsyncedOffsets.Reset();
         _keptOffsets.Reset();
+        Stream?.End();
+        Stream = null;
+    }
+
+    /// <summary>The node ends without waiting for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
+    public void Abandon()
+    {
+        _commits.Look();
         Stream?.End();
         Stream = null;
     }

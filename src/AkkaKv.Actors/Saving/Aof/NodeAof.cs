@@ -31,7 +31,7 @@ internal sealed class NodeAof
         _directory = new AofDirectory(context.Machine.Disk, directory, settings.AppendDirectoryName, settings.AppendFileName);
         _schedule = new RewriteSchedule { Percentage = settings.RewritePercentage, MinSize = settings.RewriteMinSize };
         _rewrite = new AofRewrite(context, settings, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
-        _feed = new AofFeed(context, settings, commits, ScheduleRepair);
+        _feed = new AofFeed(context, settings.Fsync, settings.AofTimestamps, commits, ScheduleRepair);
     }
 
     /// <summary>Holds back replies until the disk has what they are about.</summary>
@@ -179,7 +179,7 @@ internal sealed class NodeAof
     public void Dispose()
     {
         _rewrite.Cancel();
-        _feed.Close();
+        _feed.Abandon();
     }
 
     /// <summary>The state for INFO.</summary>
