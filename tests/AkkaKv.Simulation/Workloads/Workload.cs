@@ -62,6 +62,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             case WorkloadKind.LargeCollections:
                 new SequentialClient(_context, _reference, chance, "large-collections", DataShapes.LargeCollections) { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
+            case WorkloadKind.HugeStream:
+                new SequentialClient(_context, _reference, chance, "huge-stream", DataShapes.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
+                break;
             case WorkloadKind.Cache:
                 var entry = DataShapes.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
                 new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(CachePauseMs);

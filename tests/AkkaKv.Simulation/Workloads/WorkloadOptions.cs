@@ -15,6 +15,9 @@ internal enum WorkloadKind
     Scripts,
     LargeValues,
     LargeCollections,
+
+    /// <summary>One stream of 9 MB, which a slot move cannot copy in one piece. It is written by a script, so it can exceed maxmemory.</summary>
+    HugeStream,
     Cache,
     ColdKeys,
 
@@ -57,7 +60,7 @@ internal sealed record WorkloadOptions
         WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
         return new WorkloadOptions
         {
-            Kinds = [.. Enum.GetValues<WorkloadKind>().Where(kind => random.Chance(share) || always.Contains(kind))],
+            Kinds = [.. Enum.GetValues<WorkloadKind>().Where(kind => random.Chance(kind == WorkloadKind.HugeStream ? share / 10 : share) || always.Contains(kind))],
             RequestsPerSecond = (int)random.Between(35, 80),
             DirectShare = random.Pick(0, 0.3, 0.6),
             PipelineShare = random.Pick(0, 0.2, 0.5),

@@ -11,18 +11,18 @@ internal sealed class KeyGroup : ICheckedKeys
     private const int ShownReplies = 5;
 
     private readonly WorkloadContext _context;
-    private readonly ReferenceKeys _reference;
+    private readonly ReferenceEngine _engine;
     private readonly List<Step> _steps = [];
     private readonly Queue<Answer> _recent = new();
-    private PossibleStates _states;
+
+    /// <summary>Null as long as every outcome was known and every reply as expected: then the only state is the one in the reference.</summary>
+    private PossibleStates? _states;
     private long _lastSeenMs;
     private int _unknown;
 
     public KeyGroup(WorkloadContext context, ReferenceEngine engine, IReadOnlyList<string> keys, IEnumerable<Request> reads)
     {
-        (_context, Keys, FinalReads, _lastSeenMs) = (context, keys, reads, context.Queue.NowMs);
-        _reference = new ReferenceKeys(engine, keys);
-        _states = new PossibleStates(_reference, context.Target, isExhaustive: false);
+        (_context, _engine, Keys, FinalReads, _lastSeenMs) = (context, engine, keys, reads, context.Queue.NowMs);
         context.Checked.Add(this);
     }
 
@@ -34,10 +34,10 @@ internal sealed class KeyGroup : ICheckedKeys
     public int Length => _steps.Count;
 
     /// <summary>Whether the group should get no more writes, because its possible states would become too many.</summary>
-    public bool IsRetired => _unknown >= UnknownMax || _states.IsExhaustive || IsUnchecked;
+    public bool IsRetired => _unknown >= UnknownMax || _states is { IsExhaustive: true } || IsUnchecked;
 
     /// <summary>Whether the checker has given the group up.</summary>
-    public bool IsUnchecked { get; private set; }
+    public bool IsUnchecked => _states is { IsOverBudget: true };
 
     /// <summary>Checks the answers to a pipeline.</summary>
     public void Check(IEnumerable<Answer> answers)
@@ -67,33 +67,35 @@ internal sealed class KeyGroup : ICheckedKeys
     public bool AllowsScan(string key, bool isListed)
     {
         var index = Keys.ToList().IndexOf(key);
-        bool IsPossible() => _states.Reachable(_context.MayHaveLostSince(_lastSeenMs), mayEvict: true).Any(state => state.Keys[index] is not null == isListed);
-        return IsUnchecked || IsPossible() || (SearchExhaustively() is null && IsPossible()) || _states.IsOverBudget;
+        bool IsPossibleIn(PossibleStates states) =>
+            states.Reachable(_context.MayHaveLostSince(_lastSeenMs), mayEvict: true).Any(state => state.Keys[index] is not null == isListed) || states.IsOverBudget;
+        return (_states is null ? _engine.Run("EXISTS", key).Integer == 1 == isListed : IsPossibleIn(_states)) || IsPossibleIn(Replay(isExhaustive: true, out _));
     }
 
     private void Take(Step step)
     {
         _steps.Add(step);
-        if (_states.TryTake(step) && !_states.IsOverBudget)
+        if (_states?.TryTake(step) ?? (step.Answer.Outcome == Outcome.Executed && step.IsExplainedBy(_engine.Run(step.Request))))
             return;
-        var unexplained = _states.IsExhaustive || _states.IsOverBudget ? step : SearchExhaustively();
-        IsUnchecked = _states.IsOverBudget;
-        if (IsUnchecked)
-            _context.Trace.Note("workload", $"{Keys[0]} has too many possible states and is no longer checked");
-        else if (unexplained is not null)
-            throw Violation(unexplained);
+        var unexplained = step;
+        var states = _states ?? Replay(isExhaustive: false, out unexplained);
+        if (unexplained is not null && states is { IsExhaustive: false, IsOverBudget: false })
+            states = Replay(isExhaustive: true, out unexplained);
+        if (unexplained is not null && !states.IsOverBudget)
+            throw Violation(states, unexplained);
     }
 
-    /// <summary>Goes through the history again; returns the first step that nothing explains.</summary>
-    private Step? SearchExhaustively()
+    /// <summary>Goes through the history again, up to the first step that nothing explains.</summary>
+    private PossibleStates Replay(bool isExhaustive, out Step? unexplained)
     {
-        _states = new PossibleStates(_reference, _context.Target, isExhaustive: true);
-        return _steps.Find(step => !_states.TryTake(step));
+        var states = _states = new PossibleStates(new ReferenceKeys(_engine, Keys), _context.Target, isExhaustive);
+        unexplained = _steps.Find(step => !states.TryTake(step));
+        return states;
     }
 
-    private InvariantViolation Violation(Step step)
+    private InvariantViolation Violation(PossibleStates states, Step step)
     {
-        var possible = _states.RepliesTo(step).Select(Replies.Show).Distinct().ToList();
+        var possible = states.RepliesTo(step).Select(Replies.Show).Distinct().ToList();
         var shown = string.Join(" or ", possible.Take(ShownReplies)) + (possible.Count > ShownReplies ? $" or {possible.Count - ShownReplies} others" : "");
         return new InvariantViolation(
             step.Expected is { IsError: true } ? "errors" : "keys",

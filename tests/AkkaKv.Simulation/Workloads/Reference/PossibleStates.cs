@@ -7,7 +7,10 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <param name="Expected">The reply that the reference must give; null: any.</param>
 /// <param name="Answer">What the client saw.</param>
 /// <param name="MayGoBack">Whether the group may have returned to an earlier state before it.</param>
-internal sealed record Step(Request Request, RespValue? Expected, Answer Answer, bool MayGoBack);
+internal sealed record Step(Request Request, RespValue? Expected, Answer Answer, bool MayGoBack)
+{
+    public bool IsExplainedBy(RespValue reply) => Expected is null || Replies.AreSame(Request.Name, reply, Expected);
+}
 
 /// <summary>The states of a group that explain all replies so far.</summary>
 /// <remarks>
@@ -18,7 +21,6 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
 {
     private const long WorkMax = 20_000;
 
-    private readonly long _workEnd = keys.Work + WorkMax;
     private readonly List<Request> _unknown = [];
     private readonly HashSet<GroupState> _past = [keys.Empty];
     private HashSet<GroupState> _current = [keys.Empty];
@@ -26,7 +28,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     public bool IsExhaustive => isExhaustive;
 
     /// <summary>Whether the search has cost too much and is incomplete, so that it proves nothing.</summary>
-    public bool IsOverBudget => keys.Work > _workEnd;
+    public bool IsOverBudget => keys.Work > WorkMax;
 
     /// <summary>Takes the next step; false if no state explains it.</summary>
     public bool TryTake(Step step)
@@ -74,7 +76,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         foreach (var state in candidates.TakeWhile(_ => !IsOverBudget))
         {
             var (reply, after) = keys.Run(state, step.Request);
-            if (step.Expected is null || Replies.AreSame(step.Request.Name, reply, step.Expected))
+            if (step.IsExplainedBy(reply))
                 next.Add(after);
         }
         if (next.Count == 0)

@@ -3,6 +3,7 @@ using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
@@ -23,7 +24,6 @@ internal sealed class ReferenceEngine : IDisposable
         _nowMs = unixTimeMs;
         _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
         _session = _engine.Connect(host, "reference:1", "reference:2", _nowMs);
-        Run("CONFIG", "SET", "rdbcompression", "no");
     }
 
     public RespValue Run(params ReadOnlySpan<string> command)
@@ -32,11 +32,23 @@ internal sealed class ReferenceEngine : IDisposable
         return Execute();
     }
 
-    /// <summary>Gives a key the value of a DUMP payload and a deadline (0: none).</summary>
-    public void Restore(string key, long deadlineMs, byte[] payload)
+    public RespValue Run(Request request)
     {
-        Begin(["RESTORE", key, $"{deadlineMs}"]);
-        _request.Add(payload);
+        var reply = RespValue.Null;
+        foreach (var command in request.Commands)
+            reply = Run(command);
+        return reply;
+    }
+
+    /// <summary>Like DUMP, but without its compression, which costs more than most commands.</summary>
+    public KeyState? Capture(string key) => _store[0].Find(Encoding.UTF8.GetBytes(key)) is { Exists: true } entry
+        ? new KeyState(DumpPayload.Create(entry, compress: false, _store.Limits).ToArray(), Math.Max(0, entry.ExpireAtMs))
+        : null;
+
+    public void Restore(string key, KeyState state)
+    {
+        Begin(["RESTORE", key, $"{state.DeadlineMs}"]);
+        _request.Add(state.Payload);
         _request.Add("REPLACE"u8);
         _request.Add("ABSTTL"u8);
         if (Execute() is { IsError: true } error)

@@ -5,9 +5,9 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <summary>The keys of one group in the reference engine: runs a request on any state of them.</summary>
 internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string> names)
 {
-    private const int BytesPerWorkUnit = 1024;
+    private const int BytesPerWorkUnit = 4096;
 
-    private KeyState?[] _loaded = new KeyState?[names.Count];
+    private KeyState?[] _loaded = [.. names.Select(engine.Capture)];
 
     public GroupState Empty => new(new KeyState?[names.Count], Applied: 0);
 
@@ -17,13 +17,11 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
     public (RespValue Reply, GroupState After) Run(GroupState before, Request request)
     {
         Load(before);
-        var reply = RespValue.Null;
-        foreach (var command in request.Commands)
-            reply = engine.Run(command);
+        var reply = engine.Run(request);
         Work += 1 + (before.Keys.Sum(key => key?.Payload.Length ?? 0) / BytesPerWorkUnit);
         if (!request.IsWrite)
             return (reply, before);
-        _loaded = [.. names.Select(Capture)];
+        _loaded = [.. names.Select(engine.Capture)];
         return (reply, before with { Keys = _loaded });
     }
 
@@ -34,13 +32,10 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
             if (state.Keys[index] == _loaded[index])
                 continue;
             if (state.Keys[index] is { } key)
-                engine.Restore(names[index], key.DeadlineMs, key.Payload);
+                engine.Restore(names[index], key);
             else
                 engine.Run("DEL", names[index]);
         }
         _loaded = state.Keys;
     }
-
-    private KeyState? Capture(string name) =>
-        engine.Run("DUMP", name) is { IsNull: false } dump ? new KeyState(dump.Bytes, Math.Max(0, engine.Run("PEXPIRETIME", name).Integer)) : null;
 }

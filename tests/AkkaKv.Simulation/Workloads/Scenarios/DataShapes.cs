@@ -7,7 +7,7 @@ internal static class DataShapes
 {
     private const string FillStream = """
         redis.call('XGROUP', 'CREATE', KEYS[1], 'group', '0', 'MKSTREAM')
-        for i = 1, tonumber(ARGV[1]) do redis.call('XADD', KEYS[1], '0-' .. i, 'field', ARGV[2] .. i) end
+        for i = 1, tonumber(ARGV[1]) do redis.call('XADD', KEYS[1], '0-' .. i, 'field', string.rep(ARGV[2], tonumber(ARGV[3])) .. i) end
         redis.call('XREADGROUP', 'GROUP', 'group', 'first', 'COUNT', 40, 'STREAMS', KEYS[1], '>')
         return redis.call('XDEL', KEYS[1], '0-1', '0-7', '0-40')
         """;
@@ -109,8 +109,10 @@ internal static class DataShapes
         Filled(Lists, draw => Write(["RPUSH", draw.Key, .. Elements(draw)])),
         Filled(Sets, draw => Write(["SADD", draw.Key, .. Elements(draw)])),
         Filled(SortedSet, draw => Write(["ZADD", draw.Key, .. Elements(draw).SelectMany(element => new[] { draw.Amount, element })])),
-        Filled(Stream, draw => Write("EVAL", FillStream, "1", draw.Key, $"{ElementCount(draw)}", draw.Text(40))),
+        Filled(Stream, draw => Write("EVAL", FillStream, "1", draw.Key, $"{ElementCount(draw)}", draw.Text(40), "1")),
     ];
+
+    public static DataShape HugeStream { get; } = new(["stream"], draw => Write("EVAL", FillStream, "1", draw.Key, "150", draw.Text(60), "1000"));
 
     /// <summary>Keys that one write makes.</summary>
     public static DataShape[] Cold { get; } =

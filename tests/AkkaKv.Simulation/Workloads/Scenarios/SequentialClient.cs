@@ -24,6 +24,9 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     /// <summary>The most requests that a group gets.</summary>
     public int GroupLengthMax { get; init; } = 120;
 
+    /// <summary>The client ends when it has finished so many groups.</summary>
+    public int GroupsMax { get; init; } = int.MaxValue;
+
     public double ReadShare { get; init; } = 0.35;
 
     /// <summary>The share of the turns that read a group that the client has left.</summary>
@@ -39,7 +42,13 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
             Send(earlier, [DrawRead(earlier)], next);
             return;
         }
-        var group = _group is { IsRetired: false } && _group.Length < _groupLength ? _group : BeginGroup();
+        var group = _group is { IsRetired: false } && _group.Length < _groupLength ? _group : null;
+        if (group is null && _group is not null && _earlier.Count + 1 >= GroupsMax)
+        {
+            next();
+            return;
+        }
+        group ??= BeginGroup();
         var count = _writes > 0 && random.Chance(context.Options.PipelineShare) ? random.Between(2, PipelineLengthMax) : 1;
         Send(group, [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))], next);
     }
