@@ -30,10 +30,10 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
     }
 
-    /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> each key may go back to any earlier state, or vanish.</summary>
+    /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.</summary>
     public void AllowLoss() => _context.AllowLoss();
 
-    /// <summary>The loss has happened: each key must keep the state in which the next request finds it.</summary>
+    /// <summary>The loss has happened: each group of keys must keep the state in which the next request finds it.</summary>
     public void EndLoss() => _context.EndLoss();
 
     /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>

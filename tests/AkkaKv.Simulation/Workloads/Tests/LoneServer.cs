@@ -77,12 +77,12 @@ internal sealed class LoneServer : IClientNetwork, IDisposable
     /// <summary>Goes back to the backup, as silently as a failover to a replica that lags.</summary>
     public void Restore()
     {
-        var events = Run("CONFIG", "GET", "notify-keyspace-events")[1].Text;
-        Run("CONFIG", "SET", "notify-keyspace-events", "");
+        var (events, limit) = (Run("CONFIG", "GET", "notify-keyspace-events")[1].Text, Run("CONFIG", "GET", "maxmemory")[1].Text);
+        Run("CONFIG", "SET", "notify-keyspace-events", "", "maxmemory", "0");
         Run("FLUSHALL");
         foreach (var (key, deadlineMs, payload) in _backup)
             Run(["RESTORE"u8.ToArray(), key, Encoding.UTF8.GetBytes($"{deadlineMs}"), payload, "ABSTTL"u8.ToArray()]);
-        Run("CONFIG", "SET", "notify-keyspace-events", events);
+        Run("CONFIG", "SET", "notify-keyspace-events", events, "maxmemory", limit);
     }
 
     public void Dispose()
