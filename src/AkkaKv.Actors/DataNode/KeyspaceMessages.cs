@@ -1,6 +1,6 @@
 namespace AkkaKv.Actors.DataNode;
 
-/// <summary>Asks the keyspace actor to answer <see cref="Akka.Done"/> when its data are loaded, or why they cannot be.</summary>
+/// <summary>Asks the keyspace actor to answer <c>Done</c> when its data are loaded, or why they cannot be.</summary>
 internal sealed class AwaitData
 {
     public static readonly AwaitData Instance = new();
@@ -31,3 +31,15 @@ internal sealed record GiveUpPlace(bool IsWanted);
 /// <summary>The answer to <see cref="GiveUpPlace"/>.</summary>
 /// <param name="IsDone">The node has nothing that others need, and takes nothing any more.</param>
 internal sealed record PlaceGivenUp(bool IsDone);
+
+/// <summary>Time for the keyspace's regular work, <c>hz</c> times a second.</summary>
+internal sealed class KeyspaceCron
+{
+    public static readonly KeyspaceCron Instance = new();
+}
+
+/// <summary>The engine has work left over. What is in the mailbox already goes first.</summary>
+internal sealed class ContinueWork
+{
+    public static readonly ContinueWork Instance = new();
+}

@@ -1,5 +1,7 @@
+using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Durability;
+using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Network;
@@ -9,76 +11,60 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Moves;
 
-/// <summary>What a <see cref="SlotTransfer"/> needs of its node.</summary>
-internal sealed class MoveHost
+/// <summary>What the moves of slots use of their node.</summary>
+internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, ReplicationController replication, WriteStreams streams)
 {
-    public required Machine Machine { get; init; }
+    public Machine Machine => context.Machine;
 
-    public required CommandEngine Engine { get; init; }
+    public ILog Log => context.Log;
 
-    /// <summary>The keyspace's actor.</summary>
-    public required IMailbox Keyspace { get; init; }
+    public TrafficCounters Traffic => context.Traffic;
 
-    public required ILog Log { get; init; }
+    /// <summary>Runs work on the keyspace's turn.</summary>
+    public IMailbox Keyspace => context.Shell.Keyspace;
 
-    public required TrafficCounters Traffic { get; init; }
+    public CommandEngine Engine => engine;
+
+    /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
+    public ClusterState Cluster => engine.Cluster!;
 
     /// <summary>What is propagated.</summary>
-    public required WriteStreams Streams { get; init; }
+    public WriteStreams Streams => streams;
 
     /// <summary>The node's part in the quorum of its shard.</summary>
-    public required ShardQuorum Quorum { get; init; }
+    public ShardQuorum Quorum => replication.Quorum;
 
     /// <summary>The term in which this node serves as the master, always 0 without a quorum; null: it does not serve at this moment.</summary>
     public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0
         : Quorum.AnswerableOffset >= 0 ? Quorum.Standing.Epoch : null;
 
+    /// <summary>Monotonic milliseconds.</summary>
+    public long Now => context.MonotonicMs;
+
+    /// <summary>The time, Unix milliseconds.</summary>
+    public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
+
     /// <summary>The certificates for links to other nodes; null: without TLS.</summary>
-    public required Func<TlsContext?> Tls { get; init; }
+    public TlsContext? Tls() => replication.OutgoingTls;
 
-    /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
-    public required Func<(string User, string Password)> Credentials { get; init; }
-
-    /// <summary>The request by which this node logs in at another one; none where nobody has to.</summary>
-    public string[][] Login() => Credentials() switch
+    /// <summary>The request by which this node logs in at another one; none without a password.</summary>
+    public string[][] Login() => replication.Credentials switch
     {
         (_, { Length: 0 }) => [],
         ({ Length: 0 }, var password) => [["AUTH", password]],
         var (user, password) => [["AUTH", user, password]],
     };
 
-    /// <summary>Asks a sentinel for a change of the slot map, each time another one.</summary>
-    public required Action<SlotChange, int> Ask { get; init; }
+    /// <summary>Asks a sentinel for a change of the slot map. The next attempt goes to the next sentinel.</summary>
+    public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeAsked(change, attempt));
 
-    /// <summary>Tells the sentinels what this master has to do.</summary>
-    public required Action<ShardLoad> TellLoad { get; init; }
-
-    /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
-    public ClusterState Cluster => Engine.Cluster!;
-
-    /// <summary>Monotonic milliseconds.</summary>
-    public long Now => Machine.Clock.MonotonicMs;
-
-    /// <summary>The time, Unix milliseconds.</summary>
-    public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
+    /// <summary>Reports this master's load to the sentinels.</summary>
+    public void TellLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadTold(load));
 
     /// <summary>Holds back requests for the moving slots, or executes those that have waited.</summary>
     public void HoldRequests(bool holds) => Engine.Slots.Hold(holds, NowMs);
 
-    /// <summary>Does something on the keyspace's turn after so many milliseconds.</summary>
-    public void Later(long afterMs, Action act)
-    {
-        if (afterMs == 0)
-            Machine.Workers.Run(Post);
-        else
-            Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(afterMs), Post);
-
-        void Post() => Keyspace.Post(new Due(act));
-    }
-
-    private sealed record Due(Action Act) : IKeyspaceWork
-    {
-        public void Execute(KeyspaceTurn turn) => Act();
-    }
+    /// <inheritdoc cref="DataNodeContext.Later"/>
+    public void Later(long delayMs, Action action) => context.Later(delayMs, action);
 }

@@ -13,9 +13,6 @@ public sealed class SlotOwnership
     internal SlotOwnership(CommandEngine engine) =>
         (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings), new SlotImports(engine));
 
-    /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null. A host without files sets none.</summary>
-    public Func<string?>? KeepFilesAside { get; set; }
-
     /// <summary>Slots that are on their way here.</summary>
     internal SlotImports Imports { get; }
 
@@ -163,7 +160,7 @@ public sealed class SlotOwnership
         long unproven = slots.Where(foreign.Proofs.MayBeOnlyCopy).Sum(foreign.CountOf);
         if (unproven > 0)
         {
-            if (KeepFilesAside?.Invoke() is { } problem)
+            if (_engine.Server.KeepFilesAside() is { } problem)
             {
                 return $"MISCONF This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
             }

@@ -53,6 +53,9 @@ public interface IServerControl
     /// <summary>DEBUG RELOAD: saves the data, and loads what was saved in their place or beside them. Returns an error's text, or null.</summary>
     string? Reload(ReloadOptions options) => "ERR there is no file to reload from";
 
+    /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null.</summary>
+    string? KeepFilesAside() => null;
+
     /// <summary>FLUSHALL has removed all data: what is on the disk is not to come back.</summary>
     void DataSetFlushed()
     {

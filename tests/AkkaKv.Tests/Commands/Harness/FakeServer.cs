@@ -144,6 +144,10 @@ internal sealed class FakeServer : IServerControl
 
     public void RequestTurn() => TurnsRequested++;
 
+    public string? KeepAsideError { get; set; }
+
+    public string? KeepFilesAside() => KeepAsideError;
+
     public void FillRandom(Span<byte> bytes) => Random.Shared.NextBytes(bytes);
 
     public void Sleep(TimeSpan time)

@@ -36,7 +36,7 @@ public sealed class ForeignKeyRemovalTests
     {
         using TestNode node = NodeOf("a", First);
         node.Line("SET hello 1");
-        node.Engine.Slots.KeepFilesAside = () => "not needed";
+        node.Server.KeepAsideError = "not needed";
         node.Learn(Begun, Completed, Returning);
         node.Settle();
         Assert.Equal(1, node.Store[0].Count);
@@ -152,12 +152,12 @@ public sealed class ForeignKeyRemovalTests
     public void Stray_keys_are_removed_only_after_the_files_were_kept_aside(string request, string reply)
     {
         using TestNode node = Loaded("b", request.EndsWith("m1", StringComparison.Ordinal) ? Begun : First);
-        node.Engine.Slots.KeepFilesAside = () => "No space left on device";
+        node.Server.KeepAsideError = "No space left on device";
         Assert.EndsWith("No space left on device", node.Line(request));
         node.Settle();
         Assert.Equal(1, node.Store[0].Count);
 
-        node.Engine.Slots.KeepFilesAside = () => null;
+        node.Server.KeepAsideError = null;
         Assert.StartsWith(reply, node.Line(request));
         node.Settle();
         Assert.Equal(["UNLINK hello"], node.Propagated);
