@@ -147,7 +147,7 @@ public sealed class CommandContext
     public void SignalModified(Database database, ReadOnlySpan<byte> key)
     {
         Changes++;
-        Engine.KeyChanged(Session, database, key);
+        Engine.KeyChanges.KeyChanged(Session, database, key);
     }
 
     /// <summary>Something changed that is not one key (FLUSHALL, SWAPDB): the command will be propagated.</summary>
@@ -261,7 +261,7 @@ public sealed class CommandContext
 
         ServerSettings settings = Settings;
         entry.AccessClock = settings.MaxMemoryPolicy.CountsUses
-            ? UseCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.NextRandom())
+            ? UseCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
             : AccessClock.At(NowMs);
     }
 

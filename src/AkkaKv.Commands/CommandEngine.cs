@@ -19,21 +19,16 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands;
 
 /// <summary>
-/// Executes requests against a store, and holds what that needs: the data, the settings, the connections, the statistics. The way of one request is
-/// <see cref="Dispatcher"/>'s. An engine belongs to one thread at a time, knows no socket and no clock, and takes no memory for a plain GET or SET.
+/// Executes requests against a store, and holds what that needs: the data, the settings, the connections, the statistics. <see cref="Dispatcher"/> takes one request
+/// through its steps. An engine belongs to one thread at a time, knows no socket and no clock, and takes no memory for a plain GET or SET.
 /// </summary>
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
 
-    private const ulong RandomStep = 0x9E3779B97F4A7C15;
-
     private readonly Dispatcher _dispatcher;
-    private readonly WaitingSessions _waiting;
     private readonly LookAhead _lookAhead;
-    private ulong _random;
     private bool _executing;
-    private bool _turnRequested;
 
     /// <summary>An engine over <paramref name="store"/>.</summary>
     public CommandEngine(
@@ -41,12 +36,18 @@ public sealed class CommandEngine : IDisposable
     {
         Store = store;
         Settings = settings;
+        Random = new RandomSequence(randomSeed);
+        Closing = new SessionClosing(this);
+        Housekeeping = new Housekeeping(this);
+        KeyChanges = new KeyChanges(this);
+        Events = new HostEvents(this);
+        Definitions = new Definitions(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table);
         settings.IsOpenToAnybody = () => Access.Default.NeedsNoPassword;
-        settings.NotifyKeyspaceEventsChanged = WatchNewKeys;
-        WatchNewKeys();
+        settings.NotifyKeyspaceEventsChanged = KeyChanges.WatchNewKeys;
+        KeyChanges.WatchNewKeys();
         Server = server;
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
@@ -66,7 +67,7 @@ public sealed class CommandEngine : IDisposable
         PingRow = Table.Find("ping"u8)!;
         _dispatcher = new Dispatcher(this);
         Scripts = new ScriptEngine(this, _dispatcher);
-        _waiting = new WaitingSessions(this);
+        Waiting = new WaitingSessions(this);
         FormerClients = new FormerClients(this);
         LateRequests = new LateRequests(this);
         ShardSettings = new ShardSettings(this);
@@ -74,7 +75,6 @@ public sealed class CommandEngine : IDisposable
         Slots = new SlotOwnership(this);
         PubSub.IsSilent = ForeignKeys.Hides;
         _lookAhead = new LookAhead(this);
-        _random = randomSeed;
     }
 
     /// <summary>The commands by Redis's names; what clients call them is <see cref="ServerSettings.Commands"/>.</summary>
@@ -178,15 +178,42 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Scripts and functions.</summary>
     internal ScriptEngine Scripts { get; }
 
+    /// <summary>Closes connections.</summary>
+    public SessionClosing Closing { get; }
+
+    /// <summary>The work between requests.</summary>
+    public Housekeeping Housekeeping { get; }
+
+    /// <summary>Reports changed keys to what depends on them.</summary>
+    public KeyChanges KeyChanges { get; }
+
+    /// <summary>What the host reports about replication, the disk and other servers.</summary>
+    public HostEvents Events { get; }
+
+    /// <summary>Users, functions, scripts and settings, for files and other nodes.</summary>
+    public Definitions Definitions { get; }
+
+    /// <summary>For commands that choose at random, and for eviction.</summary>
+    internal RandomSequence Random { get; }
+
+    /// <summary>Sessions whose commands wait.</summary>
+    internal WaitingSessions Waiting { get; }
+
+    /// <summary>What operators have set for the whole shard.</summary>
+    internal ShardSettings ShardSettings { get; }
+
+    /// <summary>The clients that are disconnected when the server stops being a master.</summary>
+    internal FormerClients FormerClients { get; }
+
+    /// <summary>Requests that the new master executes in this server's place.</summary>
+    internal LateRequests LateRequests { get; }
+
     internal CommandRow ExecRow { get; }
 
     internal CommandRow PingRow { get; }
 
     /// <summary>Closes the states of Lua. The store belongs to the host.</summary>
     public void Dispose() => Scripts.Dispose();
-
-    /// <summary>The users as they are now, in lines of "user NAME rules", as a file of users has them; each character is one byte.</summary>
-    public string GetUserLines() => AclFile.Format(Access);
 
     /// <summary>Registers a connection. The host sends <see cref="ClientSession.Output"/> and calls <see cref="Disconnect"/> at its end.</summary>
     public ClientSession Connect(ISessionHost host, string address, string localAddress, long nowMs)
@@ -203,7 +230,7 @@ public sealed class CommandEngine : IDisposable
     {
         session.IsClosing = true;
         session.Transaction = null;
-        _waiting.Remove(session);
+        Waiting.Remove(session);
         WatchedKeys.Unwatch(session);
         PubSub.RemoveSession(session);
         Tracking.Disable(session);
@@ -225,15 +252,6 @@ public sealed class CommandEngine : IDisposable
 
         Sessions.Remove(session);
         session.Output.Clear();
-    }
-
-    /// <summary>The client of <paramref name="session"/> sends no more. If its command waits, that ends with the connection, as in Redis; else it may still read its replies.</summary>
-    public void HangUp(ClientSession session)
-    {
-        if (session.Blocked is not null)
-        {
-            Abort(session, "its client has hung up");
-        }
     }
 
     /// <summary>Whether <paramref name="session"/> must authenticate first, so that the parser allows it little.</summary>
@@ -288,9 +306,9 @@ public sealed class CommandEngine : IDisposable
         {
             _executing = false;
             Sessions.Recount(session);
-            _waiting.EndOverdue(nowMs);
+            Waiting.EndOverdue(nowMs);
             Tracking.EndCommand();
-            _waiting.ResumeReady(nowMs);
+            Waiting.ResumeReady(nowMs);
         }
     }
 
@@ -320,220 +338,8 @@ public sealed class CommandEngine : IDisposable
     private ExecutionResult EndReplica(ClientSession session)
     {
         Server.Log(3, $"Replica generated a reply to command '{session.LastCommand?.FullName ?? "<unknown>"}', disconnecting it: {session.Address}");
-        Abort(session, "a replica asked for a reply");
+        Closing.Abort(session, "a replica asked for a reply");
         return ExecutionResult.Close;
-    }
-
-    /// <summary>
-    /// What has to be done regularly, about ten times a second: removes expired keys, ends pauses and waits whose time is over, closes idle clients, measures rates.
-    /// </summary>
-    public void Cron(long nowMs)
-    {
-        if (!Settings.PausesCron)
-        {
-            DoUpkeep(nowMs);
-        }
-
-        FormerClients.Cron(nowMs);
-        Slots.Redirections.Look(nowMs);
-        Slots.Notices.Cron(Cluster, nowMs);
-        Tracking.EndCommand();
-        _waiting.EndOverdue(nowMs);
-        _waiting.ResumeReady(nowMs);
-    }
-
-    private void DoUpkeep(long nowMs)
-    {
-        Upkeep.Cron(nowMs);
-        MemoryLimit.Continue(nowMs);
-        ClientEviction.Cron();
-        Defragmentation.Cron();
-        ServeAwaitedKeys(nowMs);
-        Statistics.RecordMemory(MemoryLimit.CountedBytes + Store.SnapshotMemory, nowMs / 1000);
-        Store.ReleaseSomeIdleMemory();
-        Statistics.Commands.Sample(Statistics.CommandsProcessed, nowMs);
-        ProcessCounters counters = Server.GetCounters();
-        Statistics.InputBytes.Sample(counters.InputBytes, nowMs);
-        Statistics.ReplicationInputBytes.Sample(Replication.InputBytes, nowMs);
-        Statistics.ReplicationOutputBytes.Sample(Replication.OutputBytes, nowMs);
-        Statistics.OutputBytes.Sample(counters.OutputBytes, nowMs);
-        Statistics.ObservePauses(counters.CollectionPauses);
-        CloseIdleClients(nowMs);
-    }
-
-    /// <summary>
-    /// The wall clock was set, forwards or backwards: what waits for a time to pass, and not for a date, goes on as if it had not been. Keys expire by the new time.
-    /// </summary>
-    public void ClockWasSet(long byMs)
-    {
-        _waiting.ClockWasSet(byMs);
-        Pause.ClockWasSet(byMs);
-        foreach (ClientSession session in Sessions.InAnyOrder)
-        {
-            session.LastInteractionMs += byMs;
-            session.CreatedAtMs += byMs;
-        }
-    }
-
-    /// <summary>Carries on with work that was left over so that nobody had to wait for it; the engine asks for it by <see cref="IServerControl.RequestTurn"/>.</summary>
-    public void ContinueWork(long nowMs)
-    {
-        _turnRequested = false;
-        Upkeep.Continue(nowMs);
-        MemoryLimit.Continue(nowMs);
-        Defragmentation.Continue();
-    }
-
-    /// <summary>
-    /// To be called between requests, at the end of each turn of the host's: does a little of the work that must keep pace with the requests, if there is some and its share of the time allows.
-    /// </summary>
-    public void EndTurn(long nowMs)
-    {
-        ClientEviction.Keep();
-        if (!Settings.PausesCron)
-        {
-            Upkeep.EndTurn(nowMs);
-        }
-    }
-
-    /// <summary>Work is left over: the host shall call <see cref="ContinueWork"/>, once for all who ask.</summary>
-    internal void RequestTurn()
-    {
-        if (!_turnRequested)
-        {
-            _turnRequested = true;
-            Server.RequestTurn();
-        }
-    }
-
-    /// <summary>Replicas have acknowledged something: ends the WAITs that this satisfies.</summary>
-    public void AcknowledgementsChanged(long nowMs)
-    {
-        _waiting.CheckReplicas();
-        _waiting.CheckFsyncs();
-        _waiting.ResumeReady(nowMs);
-    }
-
-    /// <summary>The disk has taken more of the append-only file: ends the WAITAOFs that this satisfies.</summary>
-    public void FsyncProgressed(long nowMs)
-    {
-        if (!_waiting.AwaitsFsync)
-        {
-            return;
-        }
-
-        _waiting.CheckFsyncs();
-        _waiting.ResumeReady(nowMs);
-    }
-
-    /// <summary>Whether a client waits for the disk.</summary>
-    public bool AwaitsFsync => _waiting.AwaitsFsync;
-
-    /// <summary>The server became a master or a replica: clients that wait for what the new role cannot give are answered.</summary>
-    public void RoleChanged(long nowMs)
-    {
-        Propagation.ForgetSelectedDatabase();
-        if (Replication.IsReplica)
-        {
-            _waiting.DisconnectAll();
-        }
-        else
-        {
-            // A master removes whatever has expired.
-            Expiry.OfReplica.Clear();
-        }
-
-        Slots.RoleChanged();
-        FormerClients.Look(nowMs);
-        Slots.Redirections.Look(nowMs);
-        _waiting.ResumeReady(nowMs);
-    }
-
-    /// <summary>Writes that were held back may go on, or be refused.</summary>
-    public void WriteRightChanged(long nowMs) => _waiting.ResumeReady(nowMs);
-
-    /// <summary>Empties the data set, outside of any command: before a full copy from the master is loaded.</summary>
-    public void DataReplaced(long nowMs)
-    {
-        for (int i = 0; i < Store.DatabaseCount; i++)
-        {
-            AllKeysChanged(Store[i], replacement: null, nowMs);
-        }
-
-        Expiry.OfReplica.Clear();
-        ForeignKeys.Proofs.Forget();
-        ForeignKeys.LookAgain();
-        Tracking.InvalidateAll();
-    }
-
-    /// <summary>A key was changed or removed, by a connection's command or (null) by expiry or eviction: whoever watches, awaits or caches it must know.</summary>
-    internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
-    {
-        WatchedKeys.Touch(database, key);
-        MigratingKeys.Touch(database, key);
-        AwaitedKeys.Signal(database, key);
-        if (by is not null && Replication.IsReplica)
-        {
-            Expiry.OfReplica.KeyChanged(by, database, key);
-            if (Cluster is not null)
-            {
-                ForeignKeys.ChangedByMaster(database, key);
-            }
-        }
-
-        // What a script changes, its caller has changed.
-        Tracking.Invalidate(by is null ? null : Scripts.Running.Caller ?? by, key);
-    }
-
-    /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being.</summary>
-    internal void WatchNewKeys()
-    {
-        KeyAddedHandler? handler = (Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) == 0
-            ? null
-            : (database, key) => PubSub.PublishKeyspaceEvent(Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
-        for (int i = 0; i < Store.DatabaseCount; i++)
-        {
-            Store[i].KeyAdded = handler;
-        }
-    }
-
-    /// <summary>All keys of a database are about to vanish, or to be exchanged for those of <paramref name="replacement"/>.</summary>
-    internal void AllKeysChanged(Database database, Database? replacement, long nowMs)
-    {
-        WatchedKeys.TouchAll(database, replacement, nowMs);
-        MigratingKeys.TouchAll(database);
-        Slots.Imports.KeysRemoved();
-    }
-
-    /// <summary>What the host tried to move to another server is there, or not: ends the command that waits for it.</summary>
-    public void EndMigration(Migration migration, MigrationResult result, long nowMs)
-    {
-        MigratingKeys.End(migration, result);
-        ServeAwaitedKeys(nowMs);
-        Tracking.EndCommand();
-        _waiting.ResumeReady(nowMs);
-    }
-
-    /// <summary>Whether clients wait for what the new master answers in this server's place.</summary>
-    public bool AwaitsSuccessor => LateRequests.Waiting > 0;
-
-    /// <summary>The new master has answered a request that came too late for this server (<paramref name="reply"/>), or none came: then it may have been executed if it <paramref name="wasSent"/>.</summary>
-    public void EndLateRequest(LateRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
-    {
-        LateRequests.End(late, reply, wasSent);
-        _waiting.ResumeReady(nowMs);
-    }
-
-    /// <summary>The full copy is there: sessions that wait for one of its keys get it.</summary>
-    public void DataLoaded(long nowMs)
-    {
-        for (int i = 0; i < Store.DatabaseCount; i++)
-        {
-            AwaitedKeys.SignalAll(Store[i]);
-        }
-
-        ServeAwaitedKeys(nowMs);
-        _waiting.ResumeReady(nowMs);
     }
 
     /// <summary>Something was done in so much time: remembered if it was long.</summary>
@@ -549,107 +355,23 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The text of INFO EVERYTHING, outside of any command.</summary>
     public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
-    /// <summary>The texts of all libraries of functions, for a file or a replica.</summary>
-    public IReadOnlyList<byte[]> GetFunctionLibraries() => [.. Scripts.Functions.All.Select(library => library.Code)];
-
-    /// <summary>The scripts that clients of routers call by their digests, for a shard that takes over slots.</summary>
-    public IEnumerable<byte[]> GetSharedScripts() => Scripts.Shared.GetSources();
-
-    /// <summary>Requests by which a new shard gets the users and settings that were set for all shards.</summary>
-    public IEnumerable<byte[][]> GetShardSettings() => ShardSettings.GetRequests(forOtherShard: true);
-
-    /// <summary>
-    /// Loads libraries of functions in the place of those that there are, outside of any command. Returns what is wrong with one, in which case everything is as it was, or null.
-    /// </summary>
-    public string? ReplaceFunctionLibraries(IReadOnlyList<byte[]> libraries) => LoadFunctionLibraries(libraries, keepsOthers: false, replaces: false);
-
-    /// <summary>The same, beside those that there are.</summary>
-    /// <param name="libraries">Their texts.</param>
-    /// <param name="keepsOthers">Whether those stay that there are.</param>
-    /// <param name="replaces">Whether one takes the place of one of its name.</param>
-    public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) => Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
-
-    /// <summary>64 random bits, the same sequence for the same seed (splitmix64).</summary>
-    public ulong NextRandom()
-    {
-        ulong random = PeekRandom(1);
-        _random += RandomStep;
-        return random;
-    }
-
-    /// <summary>What the call of <see cref="NextRandom"/> with this number will return, 1 for the next one.</summary>
-    internal ulong PeekRandom(int number)
-    {
-        ulong mixed = _random + ((ulong)number * RandomStep);
-        mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
-        mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
-        return mixed ^ (mixed >> 31);
-    }
-
     /// <summary>
     /// The running command leaves its session waiting for <paramref name="state"/>; the handler writes no reply. Inside a transaction nothing may wait.
     /// </summary>
     internal void Block(ClientSession session, BlockedState state)
     {
         session.Blocked = state;
-        _waiting.Add(session);
+        Waiting.Add(session);
         _dispatcher.HasBlocked = true;
     }
 
     /// <summary>Ends a wait: the reply has been written to the session's output. Its host hears of it when the running command is done.</summary>
-    internal void Unblock(ClientSession session) => _waiting.Finish(session);
-
-    internal WaitingSessions Waiting => _waiting;
-
-    /// <summary>What operators have set for the whole shard.</summary>
-    internal ShardSettings ShardSettings { get; }
-
-    /// <summary>A replica follows from here on; it may have missed what is told outside of the data while it was away. All is said again, which changes nothing for the others.</summary>
-    public void ReplicaAttached()
-    {
-        if (TellsReplicas)
-        {
-            ShardSettings.Repeat();
-            Scripts.Shared.Repeat();
-        }
-    }
+    internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
     /// <summary>
     /// Whether replicas are told what is outside of the data. A replica says nothing of its own; while the role is given away the stream must stand still, and without a lease somebody else may have it.
     /// </summary>
     internal bool TellsReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
-
-    /// <summary>Who is disconnected when the server stops being a master.</summary>
-    internal FormerClients FormerClients { get; }
-
-    internal LateRequests LateRequests { get; }
-
-    /// <summary>Closes a connection from inside: what it still sends is not executed.</summary>
-    internal void Close(ClientSession session, string reason)
-    {
-        if (session.IsClosing)
-        {
-            return;
-        }
-
-        session.IsClosing = true;
-        _waiting.Remove(session);
-        session.Host.Close(reason);
-    }
-
-    /// <summary>Closes a connection from inside at once: what it has not been sent is lost.</summary>
-    internal void Abort(ClientSession session, string reason)
-    {
-        if (session.IsClosing)
-        {
-            return;
-        }
-
-        session.IsClosing = true;
-        _waiting.Remove(session);
-        session.Output.Clear();
-        session.Host.Abort(reason);
-    }
 
     /// <summary>
     /// Whether this server removes expired keys by itself: masters do, unless a pause wants the data untouched, or they are being loaded. That includes the time in which it is not known
@@ -664,7 +386,7 @@ public sealed class CommandEngine : IDisposable
     internal void RunTransaction(Transaction transaction) => _dispatcher.RunTransaction(transaction);
 
     /// <summary>Serves the sessions that wait for keys which became ready, in the order of both.</summary>
-    private void ServeAwaitedKeys(long nowMs)
+    internal void ServeAwaitedKeys(long nowMs)
     {
         while (AwaitedKeys.TryTakeReady(out AwaitedKey awaited))
         {
@@ -680,24 +402,4 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Sees to it that keys which are created from now on begin with the right clock.</summary>
     internal void SetEntryClock(long nowMs) => Store.NewEntryClock = EntryClockAt(nowMs);
-
-    private void CloseIdleClients(long nowMs)
-    {
-        if (Settings.IdleTimeoutSeconds == 0)
-        {
-            return;
-        }
-
-        List<ClientSession>? idle = null;
-        foreach (ClientSession session in Sessions.InAnyOrder)
-        {
-            if (session.Kind == SessionKind.Normal && session.Blocked is null && !session.IsSubscribed
-                && nowMs - session.LastInteractionMs > Settings.IdleTimeoutSeconds * 1000L)
-            {
-                (idle ??= []).Add(session);
-            }
-        }
-
-        idle?.ForEach(session => Abort(session, "idle for longer than 'timeout'"));
-    }
 }

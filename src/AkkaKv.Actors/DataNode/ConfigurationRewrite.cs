@@ -28,7 +28,7 @@ internal sealed class ConfigurationRewrite
         (_disk, _settings, _engine) = (disk, settings, engine);
         _file = new RewrittenSettings(disk, settings.StateDirectory);
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
-        _usersAtStart = engine.GetUserLines();
+        _usersAtStart = engine.Definitions.GetUserLines();
     }
 
     /// <summary>Writes the file. Returns an error's text, or null.</summary>
@@ -36,7 +36,7 @@ internal sealed class ConfigurationRewrite
     {
         null => RewriteSettings(),
         "" => "ERR The server is running without a config file",
-        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.GetUserLines())))),
+        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines())))),
     };
 
     private static string? Write(Action write)
@@ -78,7 +78,7 @@ internal sealed class ConfigurationRewrite
     /// <summary>All users once one of them has changed; those that are gone without a text. A file of users is kept by ACL SAVE.</summary>
     private IEnumerable<(string Path, string? Text)> ChangedUsers()
     {
-        var lines = _engine.GetUserLines();
+        var lines = _engine.Definitions.GetUserLines();
         var wereKept = _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
         if (_settings.Gateway.AclFile.Length > 0 || (lines == _usersAtStart && !wereKept))
             return [];

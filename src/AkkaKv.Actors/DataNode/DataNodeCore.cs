@@ -60,7 +60,7 @@ internal sealed class DataNodeCore : IDisposable
             _replication.BeginTurn();
             _parts.Streams.NowMs = _turn.NowMs;
             isKnown = Perform(message);
-            _engine.EndTurn(_turn.NowMs);
+            _engine.Housekeeping.EndTurn(_turn.NowMs);
         }
         catch (Exception e)
         {
@@ -102,7 +102,7 @@ internal sealed class DataNodeCore : IDisposable
                 Cron();
                 break;
             case ContinueWork:
-                _engine.ContinueWork(_turn.NowMs);
+                _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case LookAtFence:
                 // Every turn begins with that.
@@ -147,7 +147,7 @@ internal sealed class DataNodeCore : IDisposable
         }
         else
         {
-            _engine.Cron(_turn.NowMs);
+            _engine.Housekeeping.Cron(_turn.NowMs);
             _turn.Lagging.Cron(_turn);
             _replication.Cron();
             _parts.Mover?.Cron();

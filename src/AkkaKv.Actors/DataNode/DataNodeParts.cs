@@ -88,7 +88,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     public DataNodeStop Stop { get; }
 
-    bool ISavingHost.AwaitsFsync => Replication.AwaitsFsync || Engine.AwaitsFsync;
+    bool ISavingHost.AwaitsFsync => Replication.AwaitsFsync || Engine.Events.AwaitsFsync;
 
     bool ISavingHost.HasQuorum => Replication.Quorum.IsOn;
 

@@ -52,7 +52,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     private bool MustWait(PrepareStop request)
     {
         // The successor has yet to hear that it is one, or to answer the last clients.
-        if ((replication.IsFailingOver || engine.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
+        if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
             return true;
 
         // The loader must be done with the directory before the next node uses it.

@@ -38,7 +38,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
         _duration.Begin();
         NowMs = _clock.UnixMs();
         if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
-            Engine.ClockWasSet(change);
+            Engine.Housekeeping.ClockWasSet(change);
         _changesAtBegin = Engine.Propagation.Changes;
         _placeAtBegin = Commits.Place;
     }

@@ -32,5 +32,5 @@ internal static class LateRequestTransfer
 /// <summary>The current master has answered a late request. The reply is empty if none came.</summary>
 internal sealed record LateRequestAnswered(LateRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => turn.Engine.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
+    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
 }

@@ -45,5 +45,5 @@ internal static class MigrationTransfer
 /// <summary>A migration is over.</summary>
 internal sealed record MigrationEnded(Migration Migration, MigrationResult Result) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => turn.Engine.EndMigration(Migration, Result, turn.NowMs);
+    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndMigration(Migration, Result, turn.NowMs);
 }

@@ -341,7 +341,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
                     TryAnswerSoFar(turn, before);
                     WatchPeer();
                     if (HasPeerEnded)
-                        turn.Engine.HangUp(session);
+                        turn.Engine.Closing.HangUp(session);
                     return;
                 case ExecutionResult.Close when turn.MayAnswer():
                     SendAndClose(turn.Commits.HasWrittenSince(before), session.HasTouchedData);

@@ -11,7 +11,7 @@ internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspace
 /// <summary>A client will send no more, and is noticed although nothing is received from it.</summary>
 internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => turn.Engine.HangUp(Connection.Session);
+    public void Execute(KeyspaceTurn turn) => turn.Engine.Closing.HangUp(Connection.Session);
 }
 
 /// <summary>A client has gone.</summary>

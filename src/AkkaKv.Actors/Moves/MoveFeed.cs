@@ -176,15 +176,15 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         var engine = host.Engine;
         var output = new OutputBuffer();
-        foreach (var script in engine.GetSharedScripts())
+        foreach (var script in engine.Definitions.GetSharedScripts())
             Write("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script);
         if (engine.Cluster!.View.Map is { } map && !map.HasSlots(map.IndexOf(move.To)))
         {
             if (replacesFunctions)
                 Write("FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
-            foreach (var library in engine.GetFunctionLibraries())
+            foreach (var library in engine.Definitions.GetFunctionLibraries())
                 Write("FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), library);
-            foreach (var request in engine.GetShardSettings())
+            foreach (var request in engine.Definitions.GetShardSettings())
                 Write(request);
         }
 

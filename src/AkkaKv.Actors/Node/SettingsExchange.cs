@@ -51,7 +51,7 @@ internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announce
         public void Execute(KeyspaceTurn turn)
         {
             if (SettingsWait.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
-                Asker.Post(new SettingsTold([.. turn.Engine.GetShardSettings()]));
+                Asker.Post(new SettingsTold([.. turn.Engine.Definitions.GetShardSettings()]));
         }
     }
 

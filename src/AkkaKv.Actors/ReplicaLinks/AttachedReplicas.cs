@@ -152,7 +152,7 @@ internal sealed class AttachedReplicas
     {
         Roster.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
-            _context.Engine.ReplicaAttached();
+            _context.Engine.Events.ReplicaAttached();
         if (state == ReplicaState.Online)
             _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
     }

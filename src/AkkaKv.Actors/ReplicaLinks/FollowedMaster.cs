@@ -194,21 +194,21 @@ internal sealed class FollowedMaster
             return;
         }
 
-        if (_context.Engine.ReplaceFunctionLibraries(load.FunctionLibraries) is { } error)
+        if (_context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) is { } error)
         {
             load.Dispose();
             GiveUp($"a library of functions of the master cannot be loaded: {error}");
             return;
         }
 
-        _context.Engine.DataReplaced(nowMs);
+        _context.Engine.KeyChanges.DataReplaced(nowMs);
         var old = _context.Engine.Store.AdoptDetached(load.Store);
         Change(Mark);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
         _quorum.DataReplaced(load.MasterEpoch);
         RenewSession(nowMs, load.StreamDatabase);
-        _context.Engine.DataLoaded(nowMs);
+        _context.Engine.KeyChanges.DataLoaded(nowMs);
         Session.Failed.Forget();
         _listener.DataAdopted();
         _upstream.Post(new UpstreamMessage.Adopted(generation, old));

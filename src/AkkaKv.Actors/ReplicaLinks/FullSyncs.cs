@@ -126,7 +126,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             engine.Store.UsedMemory,
             new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
         {
-            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.GetFunctionLibraries(),
+            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
         };
         _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000) }, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);

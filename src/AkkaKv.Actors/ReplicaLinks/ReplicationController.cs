@@ -180,11 +180,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _stream.StartAnewIfDiverged();
         _failover.Watch();
         if (_role.TakeChange())
-            _context.Engine.RoleChanged(nowMs);
+            _context.Engine.Events.RoleChanged(nowMs);
         if (_right.TakeChange())
-            _context.Engine.WriteRightChanged(nowMs);
+            _context.Engine.Events.WriteRightChanged(nowMs);
         if (_requests.TakeAcknowledgements())
-            _context.Engine.AcknowledgementsChanged(nowMs);
+            _context.Engine.Events.AcknowledgementsChanged(nowMs);
         Quorum.Advance();
         _replicas.WakeAll();
     }

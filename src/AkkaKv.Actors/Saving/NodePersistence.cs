@@ -313,7 +313,7 @@ internal sealed class NodePersistence
             RdbPreamble.CompatibleVersion, _context.UnixMs / 1000, Engine.Store.UsedMemory,
             isInCommand ? null : _context.Host.GetHistory())
         {
-            FunctionLibraries = Engine.GetFunctionLibraries(),
+            FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
         };
         return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
     }

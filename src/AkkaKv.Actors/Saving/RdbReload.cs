@@ -14,9 +14,9 @@ internal static class RdbReload
             return $"ERR Error trying to load the RDB dump: {problem}";
         if (!options.Flushes && !TryKeepData(engine.Store, load.Store, options.Merges))
             return "ERR Error trying to load the RDB dump: a key of the file is there already, and MERGE was not given";
-        if (engine.LoadFunctionLibraries(load.FunctionLibraries, keepsOthers: !options.Flushes, replaces: options.Merges) is { } wrong)
+        if (engine.Definitions.LoadFunctionLibraries(load.FunctionLibraries, keepsOthers: !options.Flushes, replaces: options.Merges) is { } wrong)
             return $"ERR Error trying to load the RDB dump: {wrong}";
-        engine.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
+        engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
         return null;
     }

@@ -86,13 +86,13 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         if (aof.Flush() is { } problem)
             return $"ERR {problem}";
         using var load = LoadOfAof(persistence.NewStore(), rdb: null, isLive: true);
-        if ((load.Load() ?? context.Engine.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
+        if ((load.Load() ?? context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
         {
             _log.Error("Cannot load the append-only file: {0}", error);
             return "ERR Error trying to load the AOF files, check server logs";
         }
 
-        context.Engine.DataReplaced(context.UnixMs);
+        context.Engine.KeyChanges.DataReplaced(context.UnixMs);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
         return null;
     }
@@ -137,7 +137,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;
-        error ??= context.Engine.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
+        error ??= context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)
         {
             _log.Error("Cannot load the data: {0}", error);

@@ -74,7 +74,7 @@ internal static class UserSessions
             }
             else
             {
-                engine.Abort(session, "its user was removed");
+                engine.Closing.Abort(session, "its user was removed");
             }
         }
     }
@@ -91,7 +91,7 @@ internal static class UserSessions
         {
             if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayHear(user, subscriptions))
             {
-                engine.Abort(session, "its user may not listen to one of its channels any more");
+                engine.Closing.Abort(session, "its user may not listen to one of its channels any more");
             }
         }
     }

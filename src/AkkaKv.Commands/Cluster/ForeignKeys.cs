@@ -191,7 +191,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
         {
             propagation.AddArgument(key);
             engine.LazyFree.Remove(database, key, inBackground: true);
-            engine.KeyChanged(by: null, database, key);
+            engine.KeyChanges.KeyChanged(by: null, database, key);
         }
 
         // Otherwise no snapshot is due, and the next start would load the keys again.

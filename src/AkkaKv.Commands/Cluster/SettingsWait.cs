@@ -117,7 +117,7 @@ public sealed class SettingsWait : ISessionHost
         _wasOpen = false;
         foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true } && one.Account == engine.Access.Default).ToList())
         {
-            engine.Abort(session, "it connected before this node knew the cluster's users");
+            engine.Closing.Abort(session, "it connected before this node knew the cluster's users");
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class SlotImports(CommandEngine engine)
 
             if (former.Session is { } source && source != session)
             {
-                engine.Abort(source, "another connection brings slots");
+                engine.Closing.Abort(source, "another connection brings slots");
             }
 
             Discard(former);

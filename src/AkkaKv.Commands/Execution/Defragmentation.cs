@@ -80,7 +80,7 @@ internal sealed class Defragmentation(CommandEngine engine)
 
         if (_slices > 0)
         {
-            engine.RequestTurn();
+            engine.Housekeeping.RequestTurn();
         }
     }
 

@@ -63,7 +63,7 @@ public sealed class ExpiryPolicy
         _engine.Propagation.AddRemoval(database.Index, 2);
         _engine.Propagation.AddArgument(_engine.Settings.LazyFreeLazyExpire ? "UNLINK"u8 : "DEL"u8);
         _engine.Propagation.AddArgument(name);
-        _engine.KeyChanged(by: null, database, name);
+        _engine.KeyChanges.KeyChanged(by: null, database, name);
         if ((_engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.Expired) != 0)
         {
             _engine.PubSub.PublishKeyspaceEvent(_engine.Settings.NotifyKeyspaceEvents, "expired"u8, name, database.Index);
@@ -144,7 +144,7 @@ public sealed class ExpiryPolicy
             int found = 0;
             for (int n = 0; n < samplesPerDatabase; n++)
             {
-                found += database.RandomExpiringEntry(_engine.NextRandom()).IsExpired(nowMs) ? 1 : 0;
+                found += database.RandomExpiringEntry(_engine.Random.Next()).IsExpired(nowMs) ? 1 : 0;
             }
 
             stale += (double)found / samplesPerDatabase * database.ExpiringCount;

@@ -98,7 +98,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
 
         engine.Statistics.ExpiredFields += count;
         engine.Propagation.Changes += count;
-        engine.KeyChanged(by: null, database, key);
+        engine.KeyChanges.KeyChanged(by: null, database, key);
         Notify(KeyspaceEvents.Hash, "hexpired"u8, key, database);
         if (isEmptied)
         {

@@ -87,7 +87,7 @@ internal sealed class FormerClients(CommandEngine engine)
         {
             if (session.Kind == SessionKind.Normal && !session.FindsMasterItself && isChosen(session) && session.Blocked is not BlockedBySuccessor)
             {
-                engine.Close(session, "the server is a master no longer");
+                engine.Closing.Close(session, "the server is a master no longer");
             }
         }
     }

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>A request for the successor of this server, from a client that took this one for the master still. Its answer comes back through <see cref="CommandEngine.EndLateRequest"/>.</summary>
+/// <summary>A request for the successor of this server, from a client that took this one for the master still. Its answer comes back through <see cref="Host.HostEvents.EndLateRequest"/>.</summary>
 public sealed class LateRequest
 {
     private readonly CancellationTokenSource _unwanted = new();

@@ -41,7 +41,7 @@ internal sealed class LateRequests(CommandEngine engine)
     /// <summary>The client takes this server for the master, and what it asks cannot be passed on: the lost connection makes it look for another one.</summary>
     public ExecutionResult SendAway(ClientSession session)
     {
-        engine.Close(session, "the server is a master no longer");
+        engine.Closing.Close(session, "the server is a master no longer");
         return ExecutionResult.Close;
     }
 
@@ -90,6 +90,6 @@ internal sealed class LateRequests(CommandEngine engine)
             session.Reply.Error("UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed"u8);
         }
 
-        engine.Close(session, "the server is a master no longer");
+        engine.Closing.Close(session, "the server is a master no longer");
     }
 }

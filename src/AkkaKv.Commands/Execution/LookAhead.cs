@@ -112,7 +112,7 @@ internal sealed class LookAhead(CommandEngine engine)
                 Span<ulong> draws = _draws.AsSpan(0, end - first);
                 for (int i = 0; i < draws.Length; i++)
                 {
-                    draws[i] = engine.PeekRandom(i + 1);
+                    draws[i] = engine.Random.Peek(i + 1);
                 }
 
                 ElementPrefetch.LoadRandom(database, entry, draws);

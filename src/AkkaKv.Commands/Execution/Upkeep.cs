@@ -65,7 +65,7 @@ internal sealed class Upkeep(CommandEngine engine)
         if (_othersHadTurns && engine.Server.TimestampNanoseconds < _restsUntil)
         {
             _othersHadTurns = false;
-            engine.RequestTurn();
+            engine.Housekeeping.RequestTurn();
             return;
         }
 
@@ -103,7 +103,7 @@ internal sealed class Upkeep(CommandEngine engine)
         {
             int share = Share(nowMs);
             _restsUntil = ended + ((ended - started) * (100 - share) / share);
-            engine.RequestTurn();
+            engine.Housekeeping.RequestTurn();
         }
     }
 

@@ -241,7 +241,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
 
             if (!session.IsRouted)
             {
-                engine.Close(session, "a command waited when the server became a replica");
+                engine.Closing.Close(session, "a command waited when the server became a replica");
                 continue;
             }
 
@@ -325,7 +325,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         catch (Exception e)
         {
             engine.Server.Log(3, $"A request that was held back failed inside the server; its client is disconnected: {e}");
-            engine.Abort(session, "a defect inside the server");
+            engine.Closing.Abort(session, "a defect inside the server");
             return ExecutionResult.Blocked;
         }
     }

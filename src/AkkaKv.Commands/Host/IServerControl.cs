@@ -36,7 +36,7 @@ public interface IServerControl
     /// <summary>BGREWRITEAOF.</summary>
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
-    /// <summary>Somebody waits for the disk: <see cref="CommandEngine.FsyncProgressed"/> is to be called when it has taken more of the append-only file.</summary>
+    /// <summary>Somebody waits for the disk: <see cref="HostEvents.FsyncProgressed"/> is to be called when it has taken more of the append-only file.</summary>
     void AwaitFsync()
     {
     }
@@ -86,8 +86,8 @@ public interface IServerControl
     void FreeInBackground(IDisposable memory) => memory.Dispose();
 
     /// <summary>
-    /// The engine has work left over: call <see cref="CommandEngine.ContinueWork"/> as soon as what waits already has had its turn. Hosts that do not
-    /// leave it to the next command and the next <see cref="CommandEngine.Cron"/>.
+    /// The engine has work left over: call <see cref="Execution.Housekeeping.ContinueWork"/> as soon as what waits already has had its turn. Hosts that do not
+    /// leave it to the next command and the next <see cref="Execution.Housekeeping.Cron"/>.
     /// </summary>
     void RequestTurn()
     {
@@ -112,7 +112,7 @@ public interface IServerControl
     }
 
     /// <summary>
-    /// Sends keys to another server, without holding anything up; at the end call <see cref="CommandEngine.EndMigration"/>, never from inside this call. False: this
+    /// Sends keys to another server, without holding anything up; at the end call <see cref="HostEvents.EndMigration"/>, never from inside this call. False: this
     /// host opens no connections.
     /// </summary>
     bool BeginMigration(Migrations.Migration migration) => false;
@@ -120,7 +120,7 @@ public interface IServerControl
     /// <summary>Whether it can have the present master execute requests that come too late for this server.</summary>
     bool PassesOn => false;
 
-    /// <summary>Has the present master execute a request, without holding anything up; at the end call <see cref="CommandEngine.EndLateRequest"/>, never from inside this call.</summary>
+    /// <summary>Has the present master execute a request, without holding anything up; at the end call <see cref="HostEvents.EndLateRequest"/>, never from inside this call.</summary>
     void PassOn(Execution.LateRequest late)
     {
     }

@@ -161,7 +161,7 @@ internal sealed class MigratingKeys
     private void Remove(Database database, byte[] key)
     {
         database.Remove(key);
-        _engine.KeyChanged(by: null, database, key);
+        _engine.KeyChanges.KeyChanged(by: null, database, key);
         KeyspaceEvents published = _engine.Settings.NotifyKeyspaceEvents;
         if ((published & KeyspaceEvents.Generic) != 0)
         {

@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Migrations;
 
 /// <summary>
 /// Keys on their way to another server (MIGRATE): the host sends <see cref="Request"/> to the target and reads one reply for each command in it, while the engine
-/// serves others. Its result comes back through <see cref="CommandEngine.EndMigration"/>.
+/// serves others. Its result comes back through <see cref="Host.HostEvents.EndMigration"/>.
 /// </summary>
 public sealed class Migration
 {

@@ -37,7 +37,7 @@ public sealed class ServerSettings
     /// <summary><c>databases</c>; fixed when the server starts.</summary>
     public int Databases { get; set; } = 16;
 
-    /// <summary><c>hz</c>: how often in a second the host calls <see cref="CommandEngine.Cron"/>, 1 to 500; what is beyond is taken for the nearest, as in Redis.</summary>
+    /// <summary><c>hz</c>: how often in a second the host calls <see cref="Execution.Housekeeping.Cron"/>, 1 to 500; what is beyond is taken for the nearest, as in Redis.</summary>
     public int Hz { get; set => field = Math.Clamp(value, 1, 500); } = 10;
 
     /// <summary><c>maxclients</c>.</summary>

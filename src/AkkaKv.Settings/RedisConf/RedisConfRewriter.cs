@@ -10,7 +10,7 @@ namespace AkkaKv.Settings.RedisConf;
 /// <remarks>
 /// <para>It reads and writes no files. With the engine at hand:</para>
 /// <code>
-/// var present = RedisConfValues.Of(engine.Settings, engine.GetUserLines(), defaults);
+/// var present = RedisConfValues.Of(engine.Settings, engine.Definitions.GetUserLines(), defaults);
 /// var text = RedisConfRewriter.Rewrite(disk.ReadAllBytes(path), present);
 /// DurableFiles.Rewrite(disk, path, text);
 /// </code>

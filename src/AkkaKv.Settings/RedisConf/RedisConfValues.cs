@@ -34,7 +34,7 @@ public static class RedisConfValues
     /// The parameters of a server, for <see cref="RedisConfRewriter.Rewrite"/>. What cannot change while it runs and is as it is without any file is left out, so that the file keeps what it says of it.
     /// </summary>
     /// <param name="present">What is in force.</param>
-    /// <param name="userLines">The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.CommandEngine.GetUserLines"/>). With an <c>aclfile</c> they are not written.</param>
+    /// <param name="userLines">The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.Definitions.GetUserLines"/>). With an <c>aclfile</c> they are not written.</param>
     /// <param name="defaults">What would be in force if no file said anything: for a node, the settings that follow from reference.conf alone. Null: <see cref="ServerSettings"/> as it is made.</param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {

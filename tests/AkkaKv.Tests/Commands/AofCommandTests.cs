@@ -39,12 +39,12 @@ public sealed class AofCommandTests : IDisposable
         Assert.Empty(_node.Client.DoMany("WAITAOF", "1", "0", "0"));
         Assert.Equal((ExecutionResult.Blocked, 1), (_node.Client.LastResult, _node.Server.FsyncsAwaited));
         _node.Server.Aof = _node.Server.Aof with { EndOffset = 200, FsyncedOffset = 149 };
-        _node.Engine.FsyncProgressed(_node.NowMs);
+        _node.Engine.Events.FsyncProgressed(_node.NowMs);
         Assert.Empty(_node.Client.Received());
         _node.Server.Aof = _node.Server.Aof with { FsyncedOffset = 150 };
-        _node.Engine.FsyncProgressed(_node.NowMs);
+        _node.Engine.Events.FsyncProgressed(_node.NowMs);
         Assert.Equal(["[(integer) 1, (integer) 0]"], _node.Client.ReceivedText());
-        Assert.False(_node.Engine.AwaitsFsync);
+        Assert.False(_node.Engine.Events.AwaitsFsync);
     }
 
     [Fact]
@@ -55,10 +55,10 @@ public sealed class AofCommandTests : IDisposable
         Assert.Equal(1, _node.Replication.AcknowledgementRequests);
         _node.Replication.Fsynced.Add(_node.Replication.Offset);
         _node.Replication.Fsynced.Add(_node.Replication.Offset - 1);
-        _node.Engine.AcknowledgementsChanged(_node.NowMs);
+        _node.Engine.Events.AcknowledgementsChanged(_node.NowMs);
         Assert.Empty(_node.Client.Received());
         _node.NowMs += 1000;
-        _node.Engine.Cron(_node.NowMs);
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
         Assert.Equal(["[(integer) 0, (integer) 1]"], _node.Client.ReceivedText());
     }
 
@@ -68,7 +68,7 @@ public sealed class AofCommandTests : IDisposable
         _node.Server.Aof = new AofFacts { IsEnabled = true };
         Assert.Empty(_node.Client.DoMany("WAITAOF", "1", "0", "10"));
         _node.NowMs += 10;
-        _node.Engine.Cron(_node.NowMs);
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
         Assert.Equal(["[(integer) 0, (integer) 0]"], _node.Client.ReceivedText());
     }
 

@@ -15,7 +15,7 @@ public sealed class ClockTests : IDisposable
     private void SetClock(int byMs)
     {
         _node.NowMs += byMs;
-        _node.Engine.ClockWasSet(byMs);
+        _node.Engine.Housekeeping.ClockWasSet(byMs);
     }
 
     [Theory]

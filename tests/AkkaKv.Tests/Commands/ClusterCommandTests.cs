@@ -55,7 +55,7 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Equal("OK", _node.Line("SET hello 1"));
         _node.Replication.IsReplica = true;
         _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = Other.Host, Port = Other.Port, State = "connect" } };
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.Empty(_node.Client.DoMany("SET", "hello", "2"));
 
         if (isNamed)

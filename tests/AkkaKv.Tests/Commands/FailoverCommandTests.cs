@@ -48,7 +48,7 @@ public sealed class FailoverCommandTests : IDisposable
         TestClient writer = _node.Connect();
         Assert.Empty(writer.DoMany("SET", "a", "b"));
         _node.Engine.Pause.IsForFailover = false;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.Equal(["OK"], writer.ReceivedText());
         Assert.Equal("\"b\"", _node.Line("GET a"));
     }

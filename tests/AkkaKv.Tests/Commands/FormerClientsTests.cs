@@ -44,7 +44,7 @@ public sealed class FormerClientsTests : IDisposable
         Assert.Null(_node.Client.CloseReason);
 
         _node.Replication.IsFailingOver = false;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.NotNull(_node.Client.CloseReason);
     }
 
@@ -57,7 +57,7 @@ public sealed class FormerClientsTests : IDisposable
         TestClient writer = _node.Connect();
         Assert.StartsWith("(error) READONLY", writer.Line("SET a 1"));
 
-        _node.Engine.Cron(_node.NowMs);
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
 
         Assert.Null(reader.CloseReason);
         Assert.NotNull(writer.CloseReason);
@@ -75,7 +75,7 @@ public sealed class FormerClientsTests : IDisposable
         Assert.Equal("(integer) 1", sentinel.Line("CLIENT KILL TYPE normal"));
         Assert.NotNull(reader.CloseReason);
 
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         TestClient writer = _node.Connect();
         Assert.Equal("(integer) 0", sentinel.Line("CLIENT KILL TYPE normal"));
         Assert.Null(writer.CloseReason);
@@ -117,6 +117,6 @@ public sealed class FormerClientsTests : IDisposable
     private void BecomeReplica()
     {
         _node.Replication.IsReplica = true;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
     }
 }

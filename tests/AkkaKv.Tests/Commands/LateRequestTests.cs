@@ -27,12 +27,12 @@ public sealed class LateRequestTests : IDisposable
         Assert.Equal(["SELECT", "3"], Assert.Single(late.Introduction));
         Assert.Equal(["INCR counter"], Requests(late.Request));
         Assert.Null(client.CloseReason);
-        Assert.True(_node.Engine.AwaitsSuccessor);
+        Assert.True(_node.Engine.Events.AwaitsSuccessor);
 
-        _node.Engine.EndLateRequest(late, ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.EndLateRequest(late, ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
-        Assert.False(_node.Engine.AwaitsSuccessor);
+        Assert.False(_node.Engine.Events.AwaitsSuccessor);
     }
 
     [Fact]
@@ -42,14 +42,14 @@ public sealed class LateRequestTests : IDisposable
         TestClient client = _node.Connect();
         client.HasMoreInput = true;
         Assert.Empty(client.DoMany("RPUSH", "jobs", "1"));
-        _node.Engine.EndLateRequest(_passedOn[0], ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.EndLateRequest(_passedOn[0], ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.Equal(1, client.UnblockedCount);
         Assert.Null(client.CloseReason);
 
         client.HasMoreInput = false;
         Assert.Empty(client.DoMany("LLEN", "jobs"));
-        _node.Engine.EndLateRequest(_passedOn[1], ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.EndLateRequest(_passedOn[1], ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
     }
@@ -153,7 +153,7 @@ public sealed class LateRequestTests : IDisposable
         HandOver();
         TestClient client = _node.Connect();
         client.DoMany(request.Split(' '));
-        _node.Engine.EndLateRequest(_passedOn[0], default, wasSent, _node.NowMs);
+        _node.Engine.Events.EndLateRequest(_passedOn[0], default, wasSent, _node.NowMs);
         Assert.Equal(expected is null ? [] : [expected], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
     }
@@ -181,7 +181,7 @@ public sealed class LateRequestTests : IDisposable
         TestClient client = _node.Connect();
         client.DoMany("INCR", "counter");
         Assert.False(_passedOn[0].Unwanted.IsCancellationRequested);
-        _node.Engine.HangUp(client.Session);
+        _node.Engine.Closing.HangUp(client.Session);
         Assert.True(_passedOn[0].Unwanted.IsCancellationRequested);
     }
 
@@ -191,7 +191,7 @@ public sealed class LateRequestTests : IDisposable
         HandOver();
         TestClient client = _node.Connect();
         _node.Advance(6_000);
-        _node.Engine.Cron(_node.NowMs);
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
         Assert.StartsWith("(error) READONLY", client.Line("SET key value"));
         Assert.Empty(_passedOn);
     }
@@ -200,10 +200,10 @@ public sealed class LateRequestTests : IDisposable
     {
         _node.Replication.IsFailingOver = true;
         _node.Replication.IsReplica = true;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         _node.Replication.IsFailingOver = false;
         _node.Engine.Pause.IsForFailover = false;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
     }
 
     private static string[] Requests(AkkaKv.Protocol.OutputBuffer requests)

@@ -178,10 +178,10 @@ public sealed class ReplicaCommandTests : IDisposable
         Assert.Equal(ExecutionResult.Blocked, _node.Client.LastResult);
         Assert.Equal(1, _node.Replication.AcknowledgementRequests);
         _node.Replication.Acknowledged.Add(offset);
-        _node.Engine.AcknowledgementsChanged(_node.NowMs);
+        _node.Engine.Events.AcknowledgementsChanged(_node.NowMs);
         Assert.Equal(0, _node.Client.UnblockedCount);
         _node.Replication.Acknowledged.Add(offset);
-        _node.Engine.AcknowledgementsChanged(_node.NowMs);
+        _node.Engine.Events.AcknowledgementsChanged(_node.NowMs);
         Assert.Equal(1, _node.Client.UnblockedCount);
         Assert.Equal(["(integer) 2"], _node.Client.ReceivedText());
 
@@ -200,7 +200,7 @@ public sealed class ReplicaCommandTests : IDisposable
     {
         Assert.Empty(_node.Client.DoMany("WAIT", "1", "0"));
         _node.Replication.IsReplica = true;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.Empty(_node.Client.ReceivedText());
         Assert.NotNull(_node.Client.CloseReason);
     }

@@ -123,7 +123,7 @@ public sealed class ScriptingTests : IDisposable
         _node.Do("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 7 end)");
         Assert.StartsWith("FUNCTION LOAD #!lua name=lib", Assert.Single(_node.Propagated));
         using var other = new TestNode();
-        Assert.Null(other.Engine.ReplaceFunctionLibraries(_node.Engine.GetFunctionLibraries()));
+        Assert.Null(other.Engine.Definitions.ReplaceFunctionLibraries(_node.Engine.Definitions.GetFunctionLibraries()));
         Assert.Equal("(integer) 7", other.Ask("FCALL", "f", "0"));
     }
 

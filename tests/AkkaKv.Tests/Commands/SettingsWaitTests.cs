@@ -101,5 +101,5 @@ public sealed class SettingsWaitTests : IDisposable
         Assert.Equal("OK", _old.Line(request));
     }
 
-    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.GetShardSettings()], _new.NowMs);
+    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.Definitions.GetShardSettings()], _new.NowMs);
 }

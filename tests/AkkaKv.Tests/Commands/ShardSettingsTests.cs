@@ -35,7 +35,7 @@ public sealed class ShardSettingsTests : IDisposable
     {
         _node.Line("CONFIG SET notify-keyspace-events KEA");
         _node.Line("ACL SETUSER app on");
-        _node.Engine.ReplicaAttached();
+        _node.Engine.Events.ReplicaAttached();
 
         Assert.Empty(_node.Replication.TakePropagated());
     }
@@ -54,7 +54,7 @@ public sealed class ShardSettingsTests : IDisposable
         Assert.Contains("AKE", replica.Line("CONFIG GET notify-keyspace-events"));
         Assert.Contains("user app on", replica.Line("ACL LIST"));
         replica.Replication.IsReplica = false;
-        replica.Engine.ReplicaAttached();
+        replica.Engine.Events.ReplicaAttached();
         Assert.Equal(["CONFIG SET notify-keyspace-events KEA", "ACL SETUSER app reset on"], replica.Replication.TakePropagated().Select(sent => sent.Split(" sanitize")[0]));
     }
 
@@ -72,7 +72,7 @@ public sealed class ShardSettingsTests : IDisposable
         Assert.Empty(_routed.DoMany("CONFIG", "SET", "hz", "20"));
         _node.Replication.IsReplica = true;
         _node.Engine.Pause.IsForFailover = false;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
 
         Assert.StartsWith("(error) READONLY", Assert.Single(_routed.ReceivedText()));
     }

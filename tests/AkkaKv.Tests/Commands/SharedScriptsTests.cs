@@ -30,7 +30,7 @@ public sealed class SharedScriptsTests : IDisposable
         Assert.Equal("(integer) 1", _node.Line($"EVALSHA {Digest} 0"));
         Assert.Empty(_node.Replication.TakePropagated());
 
-        _node.Engine.ReplicaAttached();
+        _node.Engine.Events.ReplicaAttached();
         Assert.Equal(["SCRIPT LOAD return 1", "SCRIPT LOAD return 2"], _node.Replication.TakePropagated());
         _routed.Line("SCRIPT FLUSH");
         Assert.Equal(["SCRIPT FLUSH"], _node.Replication.TakePropagated());
@@ -58,7 +58,7 @@ public sealed class SharedScriptsTests : IDisposable
         Assert.Equal("(integer) 1", _node.Line($"EVALSHA {Digest} 0"));
 
         _node.Replication.IsReplica = false;
-        _node.Engine.ReplicaAttached();
+        _node.Engine.Events.ReplicaAttached();
         Assert.Equal(["SCRIPT LOAD return 1"], _node.Replication.TakePropagated());
     }
 

@@ -184,7 +184,7 @@ internal sealed class AofFeed
         if (_monitor.Observe(stream) && stream.IsDoubtful)
             _needsRewrite();
         _commits.Look();
-        _host.Engine.FsyncProgressed(_context.UnixMs);
+        _host.Engine.Events.FsyncProgressed(_context.UnixMs);
         if (_commits.IsEmpty && !_host.AwaitsFsync)
             stream.Writer.AwaitNothing();
     }

@@ -47,10 +47,10 @@ internal sealed class AofReplay : IDisposable
     public long FailedCount { get; private set; }
 
     /// <summary>The texts of all libraries of functions that were loaded.</summary>
-    public IReadOnlyList<byte[]> FunctionLibraries => _engine.GetFunctionLibraries();
+    public IReadOnlyList<byte[]> FunctionLibraries => _engine.Definitions.GetFunctionLibraries();
 
     /// <summary>Loads libraries that stood in an RDB; returns what is wrong, or null.</summary>
-    public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.ReplaceFunctionLibraries(libraries);
+    public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
 
     /// <summary>Replays a file.</summary>
     /// <param name="file">The file.</param>

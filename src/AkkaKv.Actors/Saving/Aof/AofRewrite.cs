@@ -66,7 +66,7 @@ internal sealed class AofRewrite(
         _kind = kind;
         var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, context.UnixMs / 1000, context.Engine.Store.UsedMemory, null)
         {
-            FunctionLibraries = context.Engine.GetFunctionLibraries(),
+            FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
             IsAofBase = true,
         };
         var format = new RdbFormat(settings.Compress, settings.Checksum, context.Engine.KeyUseAt(context.UnixMs));

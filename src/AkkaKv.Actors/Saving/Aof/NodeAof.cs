@@ -302,7 +302,7 @@ internal sealed class NodeAof
         {
             _state = AofState.On;
             Commits.Use(Stream);
-            _context.Engine.FsyncProgressed(_context.UnixMs);
+            _context.Engine.Events.FsyncProgressed(_context.UnixMs);
         }
 
         if (succeeded && kind == RewriteKind.Continued)

@@ -72,7 +72,7 @@ internal sealed class ClientEviction(CommandEngine engine)
             excess -= bytes;
             engine.Statistics.EvictedClients++;
             engine.Server.Log(2, $"Evicting client {session.Id} ({session.Address}), which takes {bytes} bytes: maxmemory-clients is exceeded");
-            engine.Abort(session, "evicted: maxmemory-clients is exceeded");
+            engine.Closing.Abort(session, "evicted: maxmemory-clients is exceeded");
         }
     }
 }

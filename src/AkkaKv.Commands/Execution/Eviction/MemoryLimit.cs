@@ -154,7 +154,7 @@ internal sealed class MemoryLimit
         _engine.LazyFree.Remove(database, victim.Key, inBackground);
         long freed = before - UsedByData;
         _engine.Statistics.EvictedKeys++;
-        _engine.KeyChanged(by: null, database, victim.Key);
+        _engine.KeyChanges.KeyChanged(by: null, database, victim.Key);
         if ((_engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.Evicted) != 0)
         {
             _engine.PubSub.PublishKeyspaceEvent(_engine.Settings.NotifyKeyspaceEvents, "evicted"u8, victim.Key, database.Index);
@@ -182,7 +182,7 @@ internal sealed class MemoryLimit
     private void ContinueLater()
     {
         _isContinuing = true;
-        _engine.RequestTurn();
+        _engine.Housekeeping.RequestTurn();
     }
 
     private void Finish(EvictionState state)

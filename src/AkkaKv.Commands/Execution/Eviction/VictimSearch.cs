@@ -137,7 +137,7 @@ internal sealed class VictimSearch(CommandEngine engine)
     {
         for (int i = 0; i < DrawsMax; i++)
         {
-            Entry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.NextRandom()) : database.RandomEntry(engine.NextRandom());
+            Entry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
             if (engine.Owns(entry.Key))
             {
                 return entry;

@@ -70,7 +70,7 @@ internal static class ClientKillCommand
             }
             else
             {
-                context.Engine.Abort(session, "CLIENT KILL");
+                context.Engine.Closing.Abort(session, "CLIENT KILL");
             }
         }
 

@@ -47,7 +47,7 @@ internal static class RandomFieldCommand
             Begin(context, -count, withValues);
             for (; count < 0; count++)
             {
-                Write(context, hash.Random(context.Engine.NextRandom()), withValues);
+                Write(context, hash.Random(context.Engine.Random.Next()), withValues);
             }
         }
         else
@@ -74,7 +74,7 @@ internal static class RandomFieldCommand
 
         if (entry.Exists && context.ReadHash(entry).Count > 0)
         {
-            context.Reply.Bulk(context.ReadHash(entry).Random(context.Engine.NextRandom()).Name);
+            context.Reply.Bulk(context.ReadHash(entry).Random(context.Engine.Random.Next()).Name);
         }
         else
         {
@@ -88,7 +88,7 @@ internal static class RandomFieldCommand
         long left = hash.Count;
         foreach (HashField field in hash)
         {
-            if (wanted == left || (long)Math.BigMul(context.Engine.NextRandom(), (ulong)left, out _) < wanted)
+            if (wanted == left || (long)Math.BigMul(context.Engine.Random.Next(), (ulong)left, out _) < wanted)
             {
                 Write(context, field, withValues);
                 if (--wanted == 0)
@@ -108,7 +108,7 @@ internal static class RandomFieldCommand
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         while (drawn.Count < wanted)
         {
-            HashField field = hash.Random(context.Engine.NextRandom());
+            HashField field = hash.Random(context.Engine.Random.Next());
             if (names.Add(field.Name.AsBytes(scratch)))
             {
                 Write(context, field, withValues);

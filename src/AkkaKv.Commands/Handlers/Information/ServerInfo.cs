@@ -176,7 +176,7 @@ internal static class ServerInfo
         long sum = 0;
         for (int i = 0; i < samples; i++)
         {
-            sum += Math.Max(0, database.RandomExpiringEntry(context.Engine.NextRandom()).ExpireAtMs - context.NowMs) / samples;
+            sum += Math.Max(0, database.RandomExpiringEntry(context.Engine.Random.Next()).ExpireAtMs - context.NowMs) / samples;
         }
 
         return sum;

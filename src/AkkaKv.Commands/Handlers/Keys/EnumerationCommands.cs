@@ -95,7 +95,7 @@ internal static class EnumerationCommands
         bool mayFindNone = database.ExpiringCount + hidden >= database.Count;
         for (int tries = 0; database.Count > hidden;)
         {
-            Entry entry = database.RandomEntry(context.Engine.NextRandom());
+            Entry entry = database.RandomEntry(context.Engine.Random.Next());
             if (foreign.Hides(entry.Key))
             {
                 continue;

@@ -81,8 +81,8 @@ internal static class SerializationCommands
     {
         do
         {
-            BitConverter.TryWriteBytes(name, context.Engine.NextRandom());
-            BitConverter.TryWriteBytes(name[sizeof(ulong)..], context.Engine.NextRandom());
+            BitConverter.TryWriteBytes(name, context.Engine.Random.Next());
+            BitConverter.TryWriteBytes(name[sizeof(ulong)..], context.Engine.Random.Next());
         }
         while (context.Database.Find(name).Exists);
     }

@@ -152,7 +152,7 @@ internal static class ListEditCommands
         else
         {
             // Nothing is propagated, but in Redis the key counts as changed for who watches or caches it all the same.
-            context.Engine.KeyChanged(context.Session, context.Database, key);
+            context.Engine.KeyChanges.KeyChanged(context.Session, context.Database, key);
         }
 
         context.Reply.Ok();

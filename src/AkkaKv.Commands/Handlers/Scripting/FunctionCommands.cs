@@ -70,7 +70,7 @@ internal static class FunctionCommands
     }
 
     public static void Dump(CommandContext context) =>
-        context.Reply.Bulk(FunctionPayload.Create(context.Engine.GetFunctionLibraries()).Span);
+        context.Reply.Bulk(FunctionPayload.Create(context.Engine.Definitions.GetFunctionLibraries()).Span);
 
     /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]: all libraries or, when one cannot be loaded, none.</summary>
     public static void Restore(CommandContext context)

@@ -24,7 +24,7 @@ internal static class DataSetCommands
         }
 
         Database database = context.Database;
-        context.Engine.AllKeysChanged(database, replacement: null, context.NowMs);
+        context.Engine.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
         context.Engine.LazyFree.Free(database.ClearDetached(), inBackground);
         context.Engine.AwaitedKeys.SignalAll(database);
@@ -41,7 +41,7 @@ internal static class DataSetCommands
 
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            context.Engine.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
+            context.Engine.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
             context.SignalChanged(context.Store[i].Count);
         }
 
@@ -72,8 +72,8 @@ internal static class DataSetCommands
 
         if (first != second)
         {
-            context.Engine.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
-            context.Engine.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
+            context.Engine.KeyChanges.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
+            context.Engine.KeyChanges.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
             context.Store.Swap(first, second);
             context.Engine.AwaitedKeys.SignalAll(context.Store[first]);
             context.Engine.AwaitedKeys.SignalAll(context.Store[second]);

@@ -94,7 +94,7 @@ internal static class PopCommand
     /// <summary>Answers a member, tells replicas that it goes, and removes it.</summary>
     private static void TakeOne(CommandContext context, ReadOnlySpan<byte> key, SetEditor set)
     {
-        Element member = set.View.Random(context.Engine.NextRandom());
+        Element member = set.View.Random(context.Engine.Random.Next());
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         context.Reply.Bulk(member);
         context.PropagateInstead("SREM"u8, key, member.AsBytes(scratch));

@@ -27,7 +27,7 @@ internal static class RandomMemberCommand
         }
         else if (context.TryReadSet(context.Args[1], out SetView set, out bool isMissing))
         {
-            context.Reply.Bulk(set.Random(context.Engine.NextRandom()));
+            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
         }
         else if (isMissing)
         {
@@ -67,7 +67,7 @@ internal static class RandomMemberCommand
         context.Reply.Array(count);
         for (long i = 0; i < count; i++)
         {
-            context.Reply.Bulk(set.Random(context.Engine.NextRandom()));
+            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
         }
     }
 
@@ -76,7 +76,7 @@ internal static class RandomMemberCommand
         context.Reply.Array(count);
         if (count == 1)
         {
-            context.Reply.Bulk(set.Random(context.Engine.NextRandom()));
+            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
         }
         else if (set.IsCompact || count > set.Count / WalkFromShare)
         {
@@ -94,7 +94,7 @@ internal static class RandomMemberCommand
         long left = set.Count;
         foreach (Element member in set)
         {
-            if (Math.BigMul(context.Engine.NextRandom(), (ulong)left--, out _) < (ulong)count)
+            if (Math.BigMul(context.Engine.Random.Next(), (ulong)left--, out _) < (ulong)count)
             {
                 context.Reply.Bulk(member);
                 count--;
@@ -108,7 +108,7 @@ internal static class RandomMemberCommand
         using SetBuilder drawn = context.Database.BuildSet();
         while (count > 0)
         {
-            Element member = set.Random(context.Engine.NextRandom());
+            Element member = set.Random(context.Engine.Random.Next());
             if (drawn.Editor.Add(member))
             {
                 context.Reply.Bulk(member);

@@ -111,5 +111,5 @@ internal static class RandomMemberCommand
         context.WriteMember(walk, withScores);
     }
 
-    private static long RandomBelow(CommandContext context, long limit) => (long)Math.BigMul(context.Engine.NextRandom(), (ulong)limit, out _);
+    private static long RandomBelow(CommandContext context, long limit) => (long)Math.BigMul(context.Engine.Random.Next(), (ulong)limit, out _);
 }

@@ -102,7 +102,7 @@ internal sealed class LoneServer : IClientNetwork, IDisposable
 
     private void Cron()
     {
-        _engine.Cron(NowMs);
+        _engine.Housekeeping.Cron(NowMs);
         Serve();
         _queue.AfterMs(100, Cron);
     }

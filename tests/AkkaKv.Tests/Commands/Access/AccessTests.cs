@@ -302,6 +302,6 @@ public sealed class AccessTests : IDisposable
         _node.Line("ACL SETUSER alice resetchannels &news reset");
         Assert.Equal("\"&*\"", _node.Do("ACL", "GETUSER", "alice")[9].ToString());
         _node.Line("ACL SETUSER default reset");
-        Assert.Equal("&*", _node.Engine.GetUserLines().Split('\n').First(line => line.StartsWith("user default", StringComparison.Ordinal)).Split(' ').First(word => word[0] == '&'));
+        Assert.Equal("&*", _node.Engine.Definitions.GetUserLines().Split('\n').First(line => line.StartsWith("user default", StringComparison.Ordinal)).Split(' ').First(word => word[0] == '&'));
     }
 }

@@ -62,7 +62,7 @@ internal sealed class TestNode : IDisposable
     public void Advance(long milliseconds)
     {
         NowMs += milliseconds;
-        Engine.Cron(NowMs);
+        Engine.Housekeeping.Cron(NowMs);
     }
 
     private long MeasureConnections()

@@ -43,7 +43,7 @@ internal static class MovingSlot
     public static TestClient Follow(this TestNode node)
     {
         node.Replication.IsReplica = true;
-        node.Engine.RoleChanged(node.NowMs);
+        node.Engine.Events.RoleChanged(node.NowMs);
         TestClient master = node.Connect();
         master.Session.Kind = SessionKind.Master;
         return master;
@@ -52,7 +52,7 @@ internal static class MovingSlot
     public static void Promote(this TestNode node)
     {
         node.Replication.IsReplica = false;
-        node.Engine.RoleChanged(node.NowMs);
+        node.Engine.Events.RoleChanged(node.NowMs);
     }
 
     /// <summary>Lets four seconds of background work pass.</summary>

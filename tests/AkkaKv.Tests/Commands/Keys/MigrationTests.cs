@@ -123,7 +123,7 @@ public sealed class MigrationTests : IDisposable
         _ = _node.Propagated;
         _node.Client.DoMany("MIGRATE", "h", "1", "", "0", "100", "KEYS", "a", "b");
         string[] replies = failure == MigrationFailure.Reading ? ["+OK", "+OK"] : [];
-        _node.Engine.EndMigration(Begun, new MigrationResult(replies, failure), _node.NowMs);
+        _node.Engine.Events.EndMigration(Begun, new MigrationResult(replies, failure), _node.NowMs);
         Assert.Equal([$"(error) IOERR error or timeout {what}"], _node.Client.ReceivedText());
         Assert.Equal(replies.Length == 0 ? [] : ["DEL a"], _node.Propagated);
     }
@@ -145,7 +145,7 @@ public sealed class MigrationTests : IDisposable
         _node.Line("SET a 1");
         _node.Client.DoMany("MIGRATE", "h", "1", "a", "0", "100");
         _node.Replication.IsReplica = true;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.NotNull(_node.Client.CloseReason);
         End("+OK", "+OK");
         Assert.Equal("\"1\"", _node.Connect().Line("GET a"));
@@ -180,7 +180,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     private void End(params string[] replies) =>
-        _node.Engine.EndMigration(Begun, new MigrationResult(replies, MigrationFailure.None), _node.NowMs);
+        _node.Engine.Events.EndMigration(Begun, new MigrationResult(replies, MigrationFailure.None), _node.NowMs);
 
     /// <summary>The commands for the target, their arguments joined by blanks.</summary>
     private string[] Sent()

@@ -178,7 +178,7 @@ public sealed class BlockingTests : IDisposable
     {
         TestClient waiting = Waiting("BLPOP l 0");
         _node.Replication.IsReplica = true;
-        _node.Engine.RoleChanged(_node.NowMs);
+        _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.Empty(Heard(waiting));
         Assert.NotNull(waiting.CloseReason);
         Assert.Contains("blocked_clients:0", _node.Do("INFO", "clients").Text);

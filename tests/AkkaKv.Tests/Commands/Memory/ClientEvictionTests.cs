@@ -34,10 +34,10 @@ public sealed class ClientEvictionTests : IDisposable
         _node.Line("CONFIG SET maxmemory-clients 5mb");
         TestClient stays = Taking(3);
         Taking(9).Leave();
-        _node.Engine.EndTurn(_node.NowMs);
+        _node.Engine.Housekeeping.EndTurn(_node.NowMs);
         Assert.False(stays.IsAborted);
         TestClient large = Taking(4);
-        _node.Engine.EndTurn(_node.NowMs);
+        _node.Engine.Housekeeping.EndTurn(_node.NowMs);
         Assert.True(large.IsAborted);
         Assert.False(stays.IsAborted);
     }

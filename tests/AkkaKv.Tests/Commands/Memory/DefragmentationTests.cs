@@ -45,12 +45,12 @@ public sealed class DefragmentationTests : IDisposable
         Assert.InRange(hits, 1, 1000);
         int turns = _node.Server.TurnsRequested;
         Assert.True(turns > 0);
-        _node.Engine.ContinueWork(_node.NowMs);
+        _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         Assert.Equal(turns + 1, _node.Server.TurnsRequested);
         for (int i = 0; InfoField("active_defrag_running") > 0; i++)
         {
             Assert.InRange(i, 0, 500);
-            _node.Engine.ContinueWork(_node.NowMs);
+            _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
             if (i % 20 == 0)
             {
                 _node.Advance(100);

@@ -38,7 +38,7 @@ public sealed class EvictionTests : IDisposable
     private void LimitTo(string policy, long room = 0)
     {
         Assert.Equal("OK", _node.Line("CONFIG SET maxmemory 1000gb"));
-        _node.Engine.Cron(_node.NowMs);
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
         Assert.Equal("OK", _node.Line($"CONFIG SET maxmemory-policy {policy}"));
         long limit = _node.Engine.MemoryLimit.CountedBytes + room;
         Assert.Equal("OK", _node.Line($"CONFIG SET maxmemory {limit}"));
@@ -113,7 +113,7 @@ public sealed class EvictionTests : IDisposable
         LimitTo("allkeys-random");
         _node.Line("CONFIG SET maxmemory " + (_node.Settings.MaxMemory / 2));
         Assert.True(_node.Server.TurnsRequested > 0);
-        _node.Engine.ContinueWork(_node.NowMs);
+        _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         Assert.True(_node.Engine.MemoryLimit.CountedBytes <= _node.Settings.MaxMemory);
         Assert.InRange(_node.Store[0].Count, 100, 300);
     }
@@ -295,7 +295,7 @@ public sealed class EvictionTests : IDisposable
     {
         Fill(2000);
         LimitTo("allkeys-random");
-        _node.Engine.ContinueWork(_node.NowMs);
+        _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         _node.Server.NanosecondsPerLook = 2_000_000;
         int before = _node.Server.TurnsRequested;
         long limit = _node.Settings.MaxMemory - (1000 * ValueLength);
@@ -307,7 +307,7 @@ public sealed class EvictionTests : IDisposable
         {
             Assert.Equal(before + turns + 1, _node.Server.TurnsRequested);
             Assert.InRange(turns, 0, 200);
-            _node.Engine.ContinueWork(_node.NowMs);
+            _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         }
 
         Assert.Equal(0, InfoField("current_eviction_exceeded_time"));

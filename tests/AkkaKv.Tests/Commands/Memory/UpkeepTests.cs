@@ -39,7 +39,7 @@ public sealed class UpkeepTests : IDisposable
         {
             Assert.Equal(turns + 1, _node.Server.TurnsRequested);
             Assert.True(turns < 5000);
-            _node.Engine.ContinueWork(_node.NowMs);
+            _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         }
     }
 
@@ -62,7 +62,7 @@ public sealed class UpkeepTests : IDisposable
             _node.Line("PING");
             _node.Server.TimestampNanoseconds += 40_000;
             long before = _node.Server.TimestampNanoseconds;
-            _node.Engine.EndTurn(_node.NowMs);
+            _node.Engine.Housekeeping.EndTurn(_node.NowMs);
             long taken = _node.Server.TimestampNanoseconds - before;
 
             // To see that it is not time yet takes a look at the clock, too.
@@ -84,13 +84,13 @@ public sealed class UpkeepTests : IDisposable
         {
             _node.Do(request);
             _node.Line("DEL set");
-            _node.Engine.EndTurn(_node.NowMs);
+            _node.Engine.Housekeeping.EndTurn(_node.NowMs);
         }
 
         for (int turns = 0; _node.Store.ReclaimCount > 0; turns++)
         {
             Assert.True(turns < 100);
-            _node.Engine.ContinueWork(_node.NowMs);
+            _node.Engine.Housekeeping.ContinueWork(_node.NowMs);
         }
 
         Assert.True(_node.Store.UsedMemory < 200_000);

@@ -1,0 +1,74 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, MIGRATE and slot imports.</summary>
+public sealed class KeyChanges(CommandEngine engine)
+{
+    /// <summary>A key was changed or removed, by a connection's command or (null) by expiry or eviction: whoever watches, awaits or caches it must know.</summary>
+    internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        engine.WatchedKeys.Touch(database, key);
+        engine.MigratingKeys.Touch(database, key);
+        engine.AwaitedKeys.Signal(database, key);
+        if (by is not null && engine.Replication.IsReplica)
+        {
+            engine.Expiry.OfReplica.KeyChanged(by, database, key);
+            if (engine.Cluster is not null)
+            {
+                engine.ForeignKeys.ChangedByMaster(database, key);
+            }
+        }
+
+        // What a script changes, its caller has changed.
+        engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
+    }
+
+    /// <summary>All keys of a database are about to vanish, or to be exchanged for those of <paramref name="replacement"/>.</summary>
+    internal void AllKeysChanged(Database database, Database? replacement, long nowMs)
+    {
+        engine.WatchedKeys.TouchAll(database, replacement, nowMs);
+        engine.MigratingKeys.TouchAll(database);
+        engine.Slots.Imports.KeysRemoved();
+    }
+
+    /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being.</summary>
+    internal void WatchNewKeys()
+    {
+        KeyAddedHandler? handler = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) == 0
+            ? null
+            : (database, key) => engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            engine.Store[i].KeyAdded = handler;
+        }
+    }
+
+    /// <summary>Empties the data set, outside of any command: before a full copy from the master is loaded.</summary>
+    public void DataReplaced(long nowMs)
+    {
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            AllKeysChanged(engine.Store[i], replacement: null, nowMs);
+        }
+
+        engine.Expiry.OfReplica.Clear();
+        engine.ForeignKeys.Proofs.Forget();
+        engine.ForeignKeys.LookAgain();
+        engine.Tracking.InvalidateAll();
+    }
+
+    /// <summary>The full copy is there: sessions that wait for one of its keys get it.</summary>
+    public void DataLoaded(long nowMs)
+    {
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            engine.AwaitedKeys.SignalAll(engine.Store[i]);
+        }
+
+        engine.ServeAwaitedKeys(nowMs);
+        engine.Waiting.ResumeReady(nowMs);
+    }
+}

@@ -1,0 +1,62 @@
+namespace AkkaKv.Commands.Sessions;
+
+/// <summary>Closes connections from inside the engine. The host then calls <see cref="CommandEngine.Disconnect"/>.</summary>
+public sealed class SessionClosing(CommandEngine engine)
+{
+    /// <summary>The client of <paramref name="session"/> sends no more. If its command waits, that ends with the connection, as in Redis; else it may still read its replies.</summary>
+    public void HangUp(ClientSession session)
+    {
+        if (session.Blocked is not null)
+        {
+            Abort(session, "its client has hung up");
+        }
+    }
+
+    /// <summary>Closes a connection from inside: what it still sends is not executed.</summary>
+    internal void Close(ClientSession session, string reason)
+    {
+        if (session.IsClosing)
+        {
+            return;
+        }
+
+        session.IsClosing = true;
+        engine.Waiting.Remove(session);
+        session.Host.Close(reason);
+    }
+
+    /// <summary>Closes a connection from inside at once: what it has not been sent is lost.</summary>
+    internal void Abort(ClientSession session, string reason)
+    {
+        if (session.IsClosing)
+        {
+            return;
+        }
+
+        session.IsClosing = true;
+        engine.Waiting.Remove(session);
+        session.Output.Clear();
+        session.Host.Abort(reason);
+    }
+
+    /// <summary>Closes the connections of clients that have been idle for longer than <c>timeout</c>.</summary>
+    internal void CloseIdleClients(long nowMs)
+    {
+        if (engine.Settings.IdleTimeoutSeconds == 0)
+        {
+            return;
+        }
+
+        List<ClientSession>? idle = null;
+        foreach (ClientSession session in engine.Sessions.InAnyOrder)
+        {
+            if (session.Kind == SessionKind.Normal && session.Blocked is null && !session.IsSubscribed
+                && nowMs - session.LastInteractionMs > engine.Settings.IdleTimeoutSeconds * 1000L)
+            {
+                (idle ??= []).Add(session);
+            }
+        }
+
+        idle?.ForEach(session => Abort(session, "idle for longer than 'timeout'"));
+    }
+}
