@@ -36,6 +36,7 @@ public sealed class CommandEngine : IDisposable
     {
         Store = store;
         Settings = settings;
+        PubSub = new PubSubHub(IsForeign);
         Random = new RandomSequence(randomSeed);
         Closing = new SessionClosing(this);
         Housekeeping = new Housekeeping(this);
@@ -46,7 +47,7 @@ public sealed class CommandEngine : IDisposable
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table);
         settings.IsOpenToAnybody = () => Access.Default.NeedsNoPassword;
-        settings.NotifyKeyspaceEventsChanged = KeyChanges.WatchNewKeys;
+        settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;
         Replication = replication;
@@ -73,7 +74,6 @@ public sealed class CommandEngine : IDisposable
         ShardSettings = new ShardSettings(this);
         ForeignKeys = new ForeignKeys(this);
         Slots = new SlotOwnership(this);
-        PubSub.IsSilent = ForeignKeys.Hides;
         _lookAhead = new LookAhead(this);
     }
 
@@ -111,7 +111,7 @@ public sealed class CommandEngine : IDisposable
     public SlowLog SlowLog { get; } = new();
 
     /// <summary>Channels and their listeners.</summary>
-    public PubSubHub PubSub { get; } = new();
+    public PubSubHub PubSub { get; }
 
     /// <summary>Client-side caching.</summary>
     public TrackingTable Tracking { get; }
@@ -393,6 +393,8 @@ public sealed class CommandEngine : IDisposable
             _dispatcher.Serve(awaited, nowMs);
         }
     }
+
+    private bool IsForeign(ReadOnlySpan<byte> key) => ForeignKeys.Hides(key);
 
     /// <summary>What new keys remember of their use, as the policy of maxmemory wants to have it.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? UseCounter.New(nowMs) : AccessClock.At(nowMs);

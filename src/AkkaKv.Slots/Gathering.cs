@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
 namespace AkkaKv.Slots;
@@ -37,7 +38,7 @@ public sealed class Gathering
     public Gathering(ShardNode self, int busPort, long now) => Say(new GatheredNode(self, busPort, now, [], ""), now);
 
     /// <summary>This node.</summary>
-    public GatheredNode Own { get; private set; } = null!;
+    public GatheredNode Own { get; private set; }
 
     /// <summary>The cluster that this node is about to join, because one that it has met belongs to it; null: there is none yet.</summary>
     public FoundedCluster? Joined { get; private set; }
@@ -218,6 +219,7 @@ public sealed class Gathering
 
     private List<GatheredNode> Replicas(GatheredNode master) => [.. _nodes.Values.Where(node => node.MasterId == master.Node.Id)];
 
+    [MemberNotNull(nameof(Own))]
     private void Say(GatheredNode own, long now)
     {
         Own = own with { Stamp = Math.Max(own.Stamp + 1, now) };

@@ -13,10 +13,10 @@ public sealed class PubSubHub
     private readonly Dictionary<byte[], HashSet<ClientSession>> _channels = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _patterns = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _shardChannels = new(ByteKeyComparer.Instance);
+    private readonly Func<ReadOnlySpan<byte>, bool> _isSilent;
 
-    internal PubSubHub()
-    {
-    }
+    /// <param name="isSilent">Whether a key causes no keyspace events here, because the shard that owns it publishes them.</param>
+    internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isSilent = isSilent;
 
     /// <summary>The channels that have listeners.</summary>
     public IReadOnlyCollection<byte[]> Channels => _channels.Keys;
@@ -26,9 +26,6 @@ public sealed class PubSubHub
 
     /// <summary>How many different patterns are listened to.</summary>
     public int PatternCount => _patterns.Count;
-
-    /// <summary>Whether a key causes no keyspace events here, because the shard that owns it publishes them.</summary>
-    internal Func<ReadOnlySpan<byte>, bool> IsSilent { get; set; } = _ => false;
 
     /// <summary>How many sessions listen to <paramref name="channel"/>, patterns not counted.</summary>
     public int CountListeners(ReadOnlySpan<byte> channel) => Count(_channels, channel);
@@ -100,7 +97,7 @@ public sealed class PubSubHub
 
     internal void PublishKeyspaceEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, int database)
     {
-        if ((_channels.Count == 0 && _patterns.Count == 0) || IsSilent(key))
+        if ((_channels.Count == 0 && _patterns.Count == 0) || _isSilent(key))
         {
             return;
         }

@@ -196,8 +196,8 @@ public sealed class ServerSettings
     /// <summary>How much memory in bytes scripts, and functions, may cause Lua to take; what exceeds it fails.</summary>
     public long ScriptMemoryLimit { get; set; } = 512L * 1024 * 1024;
 
-    /// <summary>Hears of a new <see cref="NotifyKeyspaceEvents"/>.</summary>
-    internal Action? NotifyKeyspaceEventsChanged { get; set; }
+    /// <summary>Raised after a change of <see cref="NotifyKeyspaceEvents"/>.</summary>
+    internal event Action? NotifyKeyspaceEventsChanged;
 
     /// <summary>DEBUG SET-ACTIVE-EXPIRE: whether expired keys are looked for that nobody reads.</summary>
     public bool ActiveExpire { get; set; } = true;
