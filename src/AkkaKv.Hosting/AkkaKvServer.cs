@@ -10,7 +10,7 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
 {
     private readonly AkkaKvOptions _options;
     private readonly NodeLoggers _loggers;
-    private RunningNode? _node;
+    private EmbeddedNode? _node;
 
     internal AkkaKvServer(AkkaKvOptions options, ILoggerFactory? loggers) => (_options, _loggers) = (options, new NodeLoggers(loggers ?? NullLoggerFactory.Instance));
 
@@ -28,7 +28,7 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     /// <summary>Whether it has run, and does no more.</summary>
     internal bool HasStopped => Node.HasStopped;
 
-    private RunningNode Node => Volatile.Read(ref _node) ?? throw new InvalidOperationException("The node has not started yet.");
+    private EmbeddedNode Node => Volatile.Read(ref _node) ?? throw new InvalidOperationException("The node has not started yet.");
 
     /// <summary>Starts a node; completes when it serves clients, with its data loaded.</summary>
     /// <param name="options">What it is told; null: all as it is in <see cref="AkkaKvOptions"/>.</param>
@@ -57,7 +57,7 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
 
     /// <summary>Starts the node of a host. On the pool: most of a start is work, and nodes may start side by side.</summary>
     internal async Task StartAsync(CancellationToken cancellationToken) => Volatile.Write(
-        ref _node, await Task.Run(() => RunningNode.StartAsync(_options, _loggers, cancellationToken), cancellationToken).ConfigureAwait(false));
+        ref _node, await Task.Run(() => EmbeddedNode.StartAsync(_options, _loggers, cancellationToken), cancellationToken).ConfigureAwait(false));
 
     /// <summary>What the node is doing now.</summary>
     internal Task<NodeReport> InspectAsync() => Node.InspectAsync();

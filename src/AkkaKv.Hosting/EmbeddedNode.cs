@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Hosting;
 
 /// <summary>A node that has started, and what goes when it stops, for whatever reason: its files and its metrics.</summary>
-internal sealed class RunningNode
+internal sealed class EmbeddedNode
 {
     private readonly NodeHost _host;
     private readonly NodeFiles _files;
@@ -16,7 +16,7 @@ internal sealed class RunningNode
     private readonly ILogger _log;
     private readonly Task _ended;
 
-    private RunningNode(NodeHost host, NodeFiles files, ILogger log)
+    private EmbeddedNode(NodeHost host, NodeFiles files, ILogger log)
     {
         _host = host;
         _files = files;
@@ -38,13 +38,13 @@ internal sealed class RunningNode
     /// <summary>Starts a node.</summary>
     /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
     /// <exception cref="OperationCanceledException">It was called off, and nothing is left of it.</exception>
-    public static Task<RunningNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
+    public static Task<EmbeddedNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
         // With a port for TLS, 0 means that there is no plain one.
         options.Port == 0 && !options.Settings.ContainsKey("akkakv.gateway.tls-port")
             ? FreePort.StartAsync(port => StartAsync(options, port, loggers, cancellationToken))
             : StartAsync(options, options.Port, loggers, cancellationToken);
 
-    private static async Task<RunningNode> StartAsync(AkkaKvOptions options, int port, ILoggerFactory loggers, CancellationToken cancellationToken)
+    private static async Task<EmbeddedNode> StartAsync(AkkaKvOptions options, int port, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         ILogger log = loggers.CreateLogger(NodeLoggers.Category);
         NodeFiles? files = null;
@@ -57,7 +57,7 @@ internal sealed class RunningNode
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
                 await start.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            return new RunningNode(host, files, log);
+            return new EmbeddedNode(host, files, log);
         }
         catch (Exception e)
         {
