@@ -65,7 +65,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         _system = context.Systems.CreateLocal(_settings);
         _system.RunOn(context.Machine);
         context.Systems.Watch(_system, context.Control.OnActorsEnded);
-        tls.Failed = reason => Log.Debug("A TLS handshake failed: {0}", reason);
+        tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);
         if (_settings.Cluster.Enabled)
             _cluster = new ClusterActors(context, tls, _system);
         StartData(tls, () => StartRouter(tls, () => StartClusterOrSentinel(tls, Finish, failed), failed), failed);

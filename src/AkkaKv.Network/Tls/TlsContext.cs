@@ -22,8 +22,8 @@ public sealed class TlsContext
     /// <summary>What is in force.</summary>
     public TlsSettings Settings => _state.Settings;
 
-    /// <summary>Told why a client's handshake did not succeed; on any thread.</summary>
-    public Action<string>? Failed { get; set; }
+    /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
+    public event Action<string>? HandshakeFailed;
 
     /// <summary>Loads everything anew, also files that have kept their names. After an error everything stays as it was.</summary>
     /// <exception cref="TlsFailure">It cannot be loaded.</exception>
@@ -34,6 +34,9 @@ public sealed class TlsContext
             throw new TlsFailure("cert-file", "the TLS port needs a certificate");
         _state = state;
     }
+
+    /// <summary>Raises <see cref="HandshakeFailed"/>.</summary>
+    internal void ReportFailure(string reason) => HandshakeFailed?.Invoke(reason);
 
     /// <summary>For a handshake with a client.</summary>
     internal SslServerAuthenticationOptions ServerOptions() =>

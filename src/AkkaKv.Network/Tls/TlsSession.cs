@@ -66,5 +66,5 @@ public sealed class TlsSession : IDisposable
     internal Task AuthenticateAsServerAsync() => Stream.AuthenticateAsServerAsync(_context.ServerOptions(), CancellationToken.None);
 
     /// <summary>A handshake with a client did not succeed.</summary>
-    internal void ReportFailure(string reason) => _context.Failed?.Invoke(reason);
+    internal void ReportFailure(string reason) => _context.ReportFailure(reason);
 }
