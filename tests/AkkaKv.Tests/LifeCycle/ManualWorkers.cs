@@ -1,0 +1,50 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Tests.LifeCycle;
+
+/// <summary>Runs short work at once, and timers when the test moves the time.</summary>
+internal sealed class ManualWorkers : IWorkers
+{
+    private readonly List<Delayed> _timers = [];
+    private TimeSpan _now;
+
+    public int TimerCount => _timers.Count;
+
+    public void Advance(TimeSpan time)
+    {
+        TimeSpan end = _now + time;
+        while (_timers.MinBy(timer => timer.Due) is { } next && next.Due <= end)
+        {
+            _now = next.Due;
+            next.Dispose();
+            next.Work();
+        }
+
+        _now = end;
+    }
+
+    public void Run(IThreadPoolWorkItem work) => work.Execute();
+
+    public void Run(Action work) => work();
+
+    public IDisposable RunAfter(TimeSpan delay, Action work)
+    {
+        _timers.Add(new Delayed(_timers, _now + delay, work));
+        return _timers[^1];
+    }
+
+    public void RunLong(string name, Action work) => throw new NotSupportedException();
+
+    public IWorker StartWorker(string name, Func<NextStep> step) => throw new NotSupportedException();
+
+    public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
+
+    private sealed class Delayed(List<Delayed> pending, TimeSpan due, Action work) : IDisposable
+    {
+        public TimeSpan Due => due;
+
+        public Action Work => work;
+
+        public void Dispose() => pending.Remove(this);
+    }
+}

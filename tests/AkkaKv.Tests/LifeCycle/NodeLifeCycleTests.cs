@@ -1,0 +1,183 @@
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.LifeCycle;
+
+/// <summary>The order in which a node starts and stops.</summary>
+public sealed class NodeLifeCycleTests
+{
+    private readonly ManualWorkers _workers = new();
+    private readonly ScriptedParts _parts = new();
+    private readonly NodeLifeCycle _life;
+
+    public NodeLifeCycleTests() => _life = new NodeLifeCycle(_parts, new SerialQueue(_workers, error => throw error), _parts);
+
+    [Fact]
+    public void A_node_has_started_only_when_its_data_are_loaded()
+    {
+        _life.Start();
+        _parts.Answer("start");
+        Assert.Equal(NodeState.Loading, _life.State);
+        _parts.Answer("load");
+        Assert.Equal(["start", "load", "warm up", "started"], _parts.Calls);
+        Assert.Equal(NodeState.Serving, _life.State);
+    }
+
+    [Fact]
+    public void After_a_signal_a_master_leaves_hands_over_waits_for_routers_and_saves()
+    {
+        Serve(hasLease: true);
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("find successor", true);
+        _parts.Answer("hand over");
+        _workers.Advance(TimeSpan.FromMilliseconds(499));
+        Assert.Equal(NodeState.HandingOver, _life.State);
+        _workers.Advance(TimeSpan.FromMilliseconds(1));
+        _parts.Answer("save");
+        _parts.Answer("find successor", false);
+        Assert.Equal(new NodeStop(), Finish());
+        Assert.Equal(["leave", "find successor", "hand over", "save", "find successor", "final save", "terminate"], _parts.Calls);
+        Assert.Equal(0, _workers.TimerCount);
+    }
+
+    [Fact]
+    public void A_signal_is_refused_if_the_data_cannot_be_saved_but_a_stop_is_not()
+    {
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("save", "the disk is full");
+        Assert.Equal("refused: the disk is full", _parts.Calls[^1]);
+        _workers.Advance(TimeSpan.FromHours(1));
+        Assert.Equal(NodeState.Serving, _life.State);
+
+        _life.Stop();
+        Assert.Equal("the disk is full", Finish("the disk is full").Unsaved);
+        Assert.Equal(["Data are lost: the disk is full"], _parts.Lines);
+    }
+
+    [Fact]
+    public void A_handover_that_is_not_answered_is_given_up_and_its_late_answer_is_ignored()
+    {
+        Serve(hasLease: true);
+        _life.Stop();
+        _parts.Answer("find successor", true);
+        _workers.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(NodeState.FinalSave, _life.State);
+        _parts.Answer("hand over");
+        _workers.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(["find successor", "hand over", "final save"], _parts.Calls);
+    }
+
+    [Fact]
+    public void A_disk_that_hangs_does_not_keep_a_node_from_stopping()
+    {
+        Serve();
+        _life.Stop();
+        _workers.Advance(TimeSpan.FromMinutes(10));
+        _parts.Answer("terminate");
+        Assert.Equal("saving takes longer than 10 minutes", _parts.Outcome?.Unsaved);
+    }
+
+    [Fact]
+    public void A_stop_overtakes_a_signal_whose_save_then_fails()
+    {
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("leave", LeaveVerdict.Go);
+        _life.Stop();
+        _parts.Answer("save", "the disk is full");
+        Finish();
+        Assert.Equal(["leave", "save", "final save", "terminate"], _parts.Calls);
+    }
+
+    [Fact]
+    public void A_shard_that_was_given_up_is_recorded_even_if_a_stop_has_overtaken_the_signal()
+    {
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _life.Stop();
+        _parts.Answer("leave", LeaveVerdict.GoForGood);
+        Assert.Equal(new PlaceChange(null), Finish().PlaceChange);
+    }
+
+    [Fact]
+    public void A_reassigned_node_stops_without_a_handover_and_reports_its_new_shard()
+    {
+        Serve(hasLease: true);
+        var change = new PlaceChange(new DeclaredShard("second", []));
+        _life.Reassign(change);
+        Assert.Same(change, Finish().PlaceChange);
+        Assert.Equal(["final save", "terminate"], _parts.Calls);
+    }
+
+    [Fact]
+    public void A_signal_while_loading_stops_the_node_and_the_abandoned_load_is_no_failure()
+    {
+        _life.Start();
+        _parts.Answer("start");
+        _life.Signal(isInterrupt: true);
+        _parts.Answer("load", new OperationCanceledException());
+        Assert.Null(Finish().Failure);
+        Assert.DoesNotContain("started", _parts.Calls);
+    }
+
+    [Fact]
+    public void A_failed_start_is_reported_after_everything_has_ended()
+    {
+        var error = new NodeStartException("the port is in use");
+        _life.Start();
+        _parts.Answer("start", error);
+        Assert.Null(_parts.Outcome);
+        Assert.Same(error, Finish().Failure);
+    }
+
+    [Fact]
+    public void A_node_that_was_stopped_before_its_start_never_starts()
+    {
+        _parts.HasData = false;
+        _life.Stop();
+        _life.Start();
+        _parts.Answer("terminate");
+        _life.Stop();
+        Assert.Equal(["terminate"], _parts.Calls);
+    }
+
+    [Fact]
+    public void A_node_whose_actors_have_ended_does_not_wait_for_them_to_save()
+    {
+        Serve();
+        _life.OnActorsEnded();
+        _parts.Answer("terminate");
+        Assert.IsType<InvalidOperationException>(_parts.Outcome?.Failure);
+    }
+
+    [Fact]
+    public void An_illegal_transition_throws()
+    {
+        Serve();
+        Assert.Throws<InvalidOperationException>(_life.Start);
+    }
+
+    private void Serve(bool hasLease = false)
+    {
+        _parts.HasLease = hasLease;
+        _life.Start();
+        _parts.Answer("start");
+        _parts.Answer("load");
+        _parts.Calls.Clear();
+    }
+
+    private NodeStop Finish(string? unsaved = null)
+    {
+        _parts.Answer("final save", unsaved);
+        _life.OnActorsEnded();
+        _parts.Answer("terminate");
+        Assert.Equal(NodeState.Stopped, _life.State);
+        return Assert.IsType<NodeStop>(_parts.Outcome);
+    }
+}
