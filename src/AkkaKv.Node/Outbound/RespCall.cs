@@ -98,12 +98,13 @@ internal sealed class RespCall : IReplyListener
             first = TakeNextOutput();
         }
 
+        // Sending comes first, so that a peer that has closed already, or a short timeout on a busy machine, counts as a failure to receive.
+        connection.Send(first);
         if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
             SetTimer(_request.Timeout, TimeOut);
         else if (_request.TimeoutKind == TimeoutKind.Silence)
             WatchSilence(bytes: 0, silentFor: TimeSpan.Zero);
         connection.StartReceiving();
-        connection.Send(first);
     }
 
     /// <summary>The stage changes before the bytes leave, so a call that ends in between is never reported as not sent.</summary>
