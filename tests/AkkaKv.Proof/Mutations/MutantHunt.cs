@@ -8,9 +8,7 @@ namespace AkkaKv.Proof.Mutations;
 /// <param name="output">Gets the table, a row at a time.</param>
 internal sealed partial class MutantHunt(int seeds, TextWriter output)
 {
-    private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RunTimeMax = TimeSpan.FromMinutes(10);
-    private static readonly string[] BuildOptions = ["-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false"];
 
     /// <summary>Hunts all of them. False if one was not found.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
@@ -33,7 +31,7 @@ internal sealed partial class MutantHunt(int seeds, TextWriter output)
     private async Task<(string? Finder, string After)> SimulateAsync(SourceCopy sources, string theme)
     {
         const string Project = "tests/AkkaKv.Simulation";
-        await BuildAsync(sources, Project);
+        await sources.BuildAsync(Project);
         string[] themed = theme.Length > 0 ? ["--theme", theme] : [];
         var (code, written) = await sources.RunAsync(
             RunTimeMax, "dotnet", [$"{Project}/bin/Release/net10.0/AkkaKv.Simulation.dll", "--models", .. themed, "--seeds", seeds.ToString(CultureInfo.InvariantCulture), "--until-failure"]);
@@ -45,17 +43,10 @@ internal sealed partial class MutantHunt(int seeds, TextWriter output)
 
     private static async Task<(string? Finder, string After)> TestAsync(SourceCopy sources, string project, string filter)
     {
-        await BuildAsync(sources, project);
+        await sources.BuildAsync(project);
         var (code, written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", project, "-c", "Release", "--no-build", "--filter", filter);
         var failed = FailedTest().Match(written);
         return code == 0 ? (null, "") : ($"test {failed.Groups["name"].Value.Replace('_', ' ')}", "");
-    }
-
-    private static async Task BuildAsync(SourceCopy sources, string project)
-    {
-        var (code, written) = await sources.RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions]);
-        if (code != 0)
-            throw new InvalidDataException($"A mutant does not compile:\n{written}");
     }
 
     [GeneratedRegex(@"^seed (?<seed>\d+) failed: (?<checker>[^:\n]+)", RegexOptions.Multiline)]

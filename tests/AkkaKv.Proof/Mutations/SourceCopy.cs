@@ -6,6 +6,8 @@ namespace AkkaKv.Proof.Mutations;
 internal sealed class SourceCopy : IDisposable
 {
     private static readonly string[] NotSources = ["bin", "obj", "node_modules"];
+    private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(5);
+    private static readonly string[] BuildOptions = ["-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-mutants-");
 
@@ -42,6 +44,18 @@ internal sealed class SourceCopy : IDisposable
             File.WriteAllText(path, change.Apply(text));
         }
         return new Restoration(originals);
+    }
+
+    /// <summary>The full path of one of its files.</summary>
+    public string PathOf(string file) => Path.Combine(_directory.FullName, file);
+
+    /// <summary>Builds a project without analyzers.</summary>
+    /// <exception cref="InvalidDataException">It does not compile.</exception>
+    public async Task BuildAsync(string project, params string[] options)
+    {
+        var (code, written) = await RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions, .. options]);
+        if (code != 0)
+            throw new InvalidDataException($"A mutant does not compile:\n{written}");
     }
 
     /// <summary>Runs a program in it and returns its exit code and what it wrote; -1 when it was ended because it took too long.</summary>

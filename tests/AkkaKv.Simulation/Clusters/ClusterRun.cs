@@ -15,6 +15,8 @@ internal sealed class ClusterRun
     private const long OperatorPatienceMs = 20_000;
 
     private const long VerificationMaxMs = 180_000;
+    private const double TimedFailoverChance = 0.3;
+    private const double RestoreChance = 0.05;
 
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
@@ -25,6 +27,7 @@ internal sealed class ClusterRun
         _world = world;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new Convergence(world);
+        SentinelChecker.Watch(world);
     }
 
     /// <summary>Runs the world of a seed.</summary>
@@ -64,10 +67,10 @@ internal sealed class ClusterRun
         _world.Workload.Start();
         _world.Run(_world.Random.Between(500, 3_000));
         for (var rounds = _world.Random.Pick(1, 2, 2, 3); rounds > 0; rounds--)
+            PlayRound();
+        if (_world.Random.Chance(TimedFailoverChance))
         {
-            _faults.Begin();
-            _world.Run(_world.Random.Between(5_000, 20_000));
-            _faults.Heal();
+            FailoverTime.Check(_world);
             Recover();
         }
 
@@ -76,6 +79,20 @@ internal sealed class ClusterRun
         if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
             throw new InvariantViolation("convergence", "the keys cannot be read through the router");
         _convergence.CompareReplicas();
+    }
+
+    private void PlayRound()
+    {
+        var backup = BackupRestore.Fits(_world.Options) && _world.Random.Chance(RestoreChance) ? BackupRestore.TakeBackup(_world) : null;
+        _faults.Begin();
+        _world.Run(_world.Random.Between(5_000, 20_000));
+        _faults.Heal();
+        Recover();
+        if (backup is null)
+            return;
+        backup.Restore();
+        Expect(new LossRecovery(_world, _convergence).Run(RecoveryMaxMs), "restore");
+        _faults.Budget.Settle();
     }
 
     private void Recover()

@@ -105,6 +105,8 @@ internal sealed class Host
         Process?.Node.Signal(isInterrupt: false);
     }
 
+    public override string ToString() => Name;
+
     public void OnExited(ProcessExit exit)
     {
         FailedStarts = Process is { IsServing: false } ? FailedStarts + 1 : 0;

@@ -1,0 +1,32 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>When a master dies and nothing else is wrong, it is replaced soon.</summary>
+internal static class FailoverTime
+{
+    /// <summary>The manual's 5 s, and the time until the monitoring notices.</summary>
+    private const long ReplacementMaxMs = 6_000;
+
+    /// <summary>Kills a master of a cluster that is in order, waits for its successor, and starts it again.</summary>
+    public static void Check(ClusterWorld world)
+    {
+        var masters = world.Monitoring.Masters.Where(host => !host.HasSentinel).ToList();
+        if (masters.Count == 0)
+            return;
+        var master = world.Random.Pick([.. masters]);
+        var others = world.Monitoring.ShardOf(master).Where(node => node != master).ToList();
+        if (others.Count < world.Options.NodesPerShard - 1)
+            return;
+        world.Count("timed failovers");
+        master.HoldDown();
+        master.Kill();
+
+        // It is missed after down-after, and its lease is no longer than that.
+        var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
+        if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any(), limitMs))
+            throw new InvariantViolation("replacement", $"{master.Name} has no successor {limitMs} ms after its death");
+        master.Release();
+    }
+}
