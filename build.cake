@@ -20,22 +20,22 @@ Task("Test")
     .Does(() => RunTests(solution));
 
 Task("Simulate")
-    .Description("The deterministic simulation alone; --seeds=N for more worlds than the tests run, --seed=N to replay one.")
+    .Description("The deterministic simulation alone; --seeds=N or --minutes=N for more worlds than the tests run, from --from=SEED on; --seed=N to replay one.")
     .IsDependentOn("Build")
     .Does(() =>
 {
     if (HasArgument("seed"))
         DotNetRun("tests/AkkaKv.Simulation", $"--seed {Argument<string>("seed")} --trace", new DotNetRunSettings { Configuration = configuration, NoBuild = true });
-    else if (HasArgument("seeds"))
-        DotNetRun("tests/AkkaKv.Simulation", $"--seeds {Argument<string>("seeds")}", new DotNetRunSettings { Configuration = configuration, NoBuild = true });
+    else if (HasArgument("seeds") || HasArgument("minutes"))
+        DotNetRun("tests/AkkaKv.Simulation", PassOn("seeds", "minutes", "from"), new DotNetRunSettings { Configuration = configuration, NoBuild = true });
     else
         RunTests("tests/AkkaKv.Simulation");
 });
 
 Task("Mutants")
-    .Description("Makes known mistakes in a copy of the cores, and shows which check finds each.")
+    .Description("Makes known mistakes in a copy of the cores, and shows which check finds each; --only=TEXT chooses some, --worlds=N gives them to random simulated clusters.")
     .IsDependentOn("Build")
-    .Does(() => RunProof("mutants"));
+    .Does(() => RunProof($"mutants {PassOn("only", "worlds")}"));
 
 Task("Soak")
     .Description("The local topology under load with random faults, and a verdict; --minutes=N, --seed=N.")
@@ -51,6 +51,25 @@ Task("EndToEnd")
     .Description("Real processes and real clients.")
     .IsDependentOn("Build")
     .Does(() => RunTests("tests/AkkaKv.EndToEnd.Tests"));
+
+Task("Libraries")
+    .Description("Client libraries of five languages at work while masters change and slots move. Each part needs the whole machine.")
+    .IsDependentOn("Build")
+    .Does(() =>
+{
+    RunEndToEnd("LibrariesAtWork", "LIBRARIES_AT_WORK", "1");
+    RunEndToEnd("LibrariesOfShards", "LIBRARIES_AT_WORK", "1");
+});
+
+Task("Upgrade")
+    .Description("Builds the last release from git history, and upgrades a cluster of it process by process.")
+    .IsDependentOn("Build")
+    .Does(() =>
+{
+    var code = StartProcess("bash", new ProcessSettings { Arguments = "tests/build-released" });
+    if (code != 0) throw new CakeException($"tests/build-released failed (exit code {code}).");
+    RunEndToEnd("RollingUpgrade", "RELEASED_PROGRAM", MakeAbsolute(artifacts + File("released/akkakv")).FullPath);
+});
 
 Task("Bench")
     .Description("What a command costs, and that none allocates; growth; rates, latencies, memory and start beside redis-server where there is one; ten failovers. --quick: minutes instead of half an hour. --filter=NAME: BenchmarkDotNet instead.")
@@ -86,6 +105,16 @@ Task("Docker")
     var code = StartProcess("bash", new ProcessSettings { Arguments = "docker/try-topology" });
     if (code == 77) Warning("The topology was not tried; the reason stands above.");
     else if (code != 0) throw new CakeException($"docker/try-topology failed (exit code {code}).");
+});
+
+string PassOn(params string[] names) => string.Join(" ", names.Where(name => HasArgument(name)).Select(name => $"--{name} \"{Argument<string>(name)}\""));
+
+void RunEndToEnd(string tests, string variable, string value) => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings
+{
+    Configuration = configuration,
+    NoBuild = true,
+    Filter = $"FullyQualifiedName~{tests}",
+    EnvironmentVariables = { [variable] = value },
 });
 
 void RunBenchmarks(string arguments) =>

@@ -1,0 +1,31 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Tests;
+
+public sealed class ClusterTests
+{
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 30).Select(seed => (ulong)seed)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_cluster_keeps_its_promises_through_random_faults(ulong seed)
+    {
+        var outcome = ClusterRun.Run(seed, TraceLevel.None);
+
+        Assert.True(outcome.Violation is null, outcome.Describe());
+        Assert.True(outcome.Counts["acknowledged writes"] > 0);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void The_same_seed_gives_the_same_trace(ulong seed)
+    {
+        var (first, second) = (ClusterRun.Run(seed, TraceLevel.Messages), ClusterRun.Run(seed, TraceLevel.Messages));
+
+        Assert.Equal(first.Trace, second.Trace);
+        Assert.Equal(first.Counts, second.Counts);
+    }
+}
