@@ -39,6 +39,12 @@ public interface INetwork
     /// <summary>Finds out whether a name or address leads only to this machine. The answer is no if the lookup fails.</summary>
     void IsOwnHost(string host, Action<bool> done);
 
+    /// <summary>
+    /// Runs an action once the calling thread has delivered all the socket events that it has fetched, so that one send or fsync serves them all.
+    /// Returns false if the caller is not a thread of the network.
+    /// </summary>
+    bool TryAtEndOfRound(Action action);
+
     /// <summary>Whether a name has an address. Blocks until the name server answers.</summary>
     bool CanResolve(string host);
 }

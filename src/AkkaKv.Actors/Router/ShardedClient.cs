@@ -1,5 +1,4 @@
 using AkkaKv.Network;
-using AkkaKv.Network.Io;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
@@ -139,7 +138,7 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
     void IShardEffects.SendToClient(OutputBuffer bytes)
     {
         bytes.MoveJoinedTo(_output);
-        if (!_flushesLater && !(_flushesLater = EpollLoop.TryAtEndOfRound(_flush)))
+        if (!_flushesLater && !(_flushesLater = _context.Machine.Network.TryAtEndOfRound(_flush)))
             Send(_output);
     }
 

@@ -1,5 +1,4 @@
 using AkkaKv.Network;
-using AkkaKv.Network.Io;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
@@ -29,6 +28,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
     private readonly OutputBuffer _leaving = new();
     private readonly Action _flush;
     private readonly IClock _clock;
+    private readonly INetwork _network;
     private readonly IWorkers _workers;
     private readonly Ticker _ticker;
     private List<(SharedPlace Place, int Count)> _sent = [];
@@ -45,7 +45,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
         : base(connected, context.Traffic)
     {
         _flush = Flush;
-        (_clock, _workers, _ticker) = (context.Machine.Clock, context.Machine.Workers, ticker);
+        (_clock, _network, _workers, _ticker) = (context.Machine.Clock, context.Machine.Network, context.Machine.Workers, ticker);
         _usedAt = Now;
         var introduction = new OutputBuffer();
         RequestWriter.Write(introduction, "CLIENT", "ROUTED", context.Ids.Next().ToString(System.Globalization.CultureInfo.InvariantCulture));
@@ -114,7 +114,7 @@ internal sealed class SharedConnection : TcpConnection, ISharedUser
             requests.MoveJoinedTo(_output);
             if (_flushesLater)
                 return;
-            _flushesLater = EpollLoop.TryAtEndOfRound(_flush);
+            _flushesLater = _network.TryAtEndOfRound(_flush);
             flushesNow = !_flushesLater;
         }
 

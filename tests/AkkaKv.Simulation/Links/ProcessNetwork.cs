@@ -46,6 +46,14 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
 
     public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
 
+    /// <summary>The round may go on with other events for a moment.</summary>
+    public bool TryAtEndOfRound(Action action)
+    {
+        if (life.IsInSocketEvent)
+            workers.Run(action);
+        return life.IsInSocketEvent;
+    }
+
     public bool CanResolve(string other) => IPAddress.TryParse(other, out _);
 
     /// <summary>The process has ended, and its kernel closes its sockets. After a power cut it does not.</summary>

@@ -117,6 +117,13 @@ internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) :
 
         private void Look()
         {
+            _life.IsInSocketEvent = true;
+            TellOwner();
+            _life.IsInSocketEvent = false;
+        }
+
+        private void TellOwner()
+        {
             if (_end.IsClosed)
                 return;
             var endsNow = _isStarted && HasPeerEnded && !_isEndTold;

@@ -15,6 +15,9 @@ internal sealed class Life(EventQueue queue)
 
     public bool IsPaused => _pauses > 0;
 
+    /// <summary>The present event is one that a socket thread would handle.</summary>
+    public bool IsInSocketEvent { get; set; }
+
     /// <summary>True time as the process sees it: an event takes no time in the queue, but the process notices the time that it has spent on it.</summary>
     public long NowNs => Math.Max(queue.NowUs * 1000, _busyUntilNs);
 

@@ -36,7 +36,7 @@ internal sealed class AofFeed
         (_policy, _hasTimestamps) = (policy, hasTimestamps);
         _monitor = new AofMonitor(context.Log);
         _progress = new AofProgress(context.Keyspace, OnProgress);
-        _atRoundEnd = new FsyncAtRoundEnd(context.Keyspace, Fsync);
+        _atRoundEnd = new FsyncAtRoundEnd(context.Machine.Network, context.Keyspace, Fsync);
     }
 
     /// <summary>The open stream, or null.</summary>

@@ -1,5 +1,5 @@
 using AkkaKv.Actors.DataNode;
-using AkkaKv.Network.Io;
+using AkkaKv.Network;
 using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Saving.Aof;
@@ -8,9 +8,10 @@ namespace AkkaKv.Actors.Saving.Aof;
 /// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, on a turn of the keyspace on that same thread.
 /// Used on the keyspace's turn.
 /// </summary>
+/// <param name="network">Knows when the round ends.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="fsync">Writes and fsyncs.</param>
-internal sealed class FsyncAtRoundEnd(IMailbox keyspace, Action fsync) : IKeyspaceWork
+internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWork
 {
     private Action? _post;
     private long _leftAt = -1;
@@ -21,7 +22,7 @@ internal sealed class FsyncAtRoundEnd(IMailbox keyspace, Action fsync) : IKeyspa
     {
         if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)
             return _isComing;
-        _isComing = EpollLoop.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
+        _isComing = network.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
         return _isComing;
     }
 
