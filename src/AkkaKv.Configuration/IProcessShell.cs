@@ -1,4 +1,5 @@
 using AkkaKv.Actors.Composition;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 

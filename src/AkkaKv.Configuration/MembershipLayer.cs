@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;

@@ -1,7 +1,7 @@
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Configuration.State;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;

@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Operations;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Operations;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;

@@ -1,7 +1,8 @@
 using System.Net;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 

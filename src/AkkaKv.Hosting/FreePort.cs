@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Actors.Composition;
+using AkkaKv.Node.LifeCycle;
 
 namespace AkkaKv.Hosting;
 

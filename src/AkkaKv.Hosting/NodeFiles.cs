@@ -1,7 +1,7 @@
 using System.Globalization;
-using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;

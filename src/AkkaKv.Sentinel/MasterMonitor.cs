@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -79,7 +81,7 @@ public sealed class MasterMonitor
     public MasterSettings Settings => State.Settings;
 
     /// <summary>Where clients are sent.</summary>
-    public InstanceAddress CurrentAddress => State.CurrentAddress;
+    public HostPort CurrentAddress => State.CurrentAddress;
 
     /// <summary>The state of the failover that this sentinel runs.</summary>
     public FailoverState FailoverState => Failover.State;
@@ -414,7 +416,7 @@ public sealed class MasterMonitor
     }
 
     /// <summary>SENTINEL FORGET: a replica that is dead here too is remembered no longer; a live one would only be met again, unless it has gone over to another shard.</summary>
-    private void Forget(InstanceAddress address, bool isElsewhere)
+    private void Forget(HostPort address, bool isElsewhere)
     {
         if (State.FindReplica(address) is not { } replica || (!replica.IsDown && !isElsewhere) || replica == Failover.Promoted)
             return;
@@ -448,7 +450,7 @@ public sealed class MasterMonitor
         if (restored.ConfigEpoch > 0 && restored.Address != State.Master.Address)
             State.Master = new WatchedMaster(State, restored.Address);
         State.Master.IsConfirmed = restored.IsConfirmed;
-        InstanceAddress[] known = [restored.Address, .. restored.Replicas];
+        HostPort[] known = [restored.Address, .. restored.Replicas];
         // A declaration that names none of them is about another cluster now, whose master these must not be made to follow.
         foreach (var address in known.Contains(State.Master.Address) ? known : [])
         {

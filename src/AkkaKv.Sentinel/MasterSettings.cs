@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -13,7 +15,7 @@ public sealed record MasterSettings
     public required string Name { get; init; }
 
     /// <summary>Where the master is when nothing newer has been learned (config epoch 0).</summary>
-    public required InstanceAddress Address { get; init; }
+    public required HostPort Address { get; init; }
 
     /// <summary>How many sentinels must see the master down before a failover is tried; 1 or more.</summary>
     public required int Quorum { get; init; }

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -69,7 +71,7 @@ internal sealed class MonitorState
     public bool MayHaveForgotten { get; set; }
 
     /// <summary>The node that has this sentinel's lease, or can have it from before a restart, under the address at which it is watched.</summary>
-    public InstanceAddress? LeaseHolder { get; set; }
+    public HostPort? LeaseHolder { get; set; }
 
     /// <summary>Another node can have a lease from before a restart, and nobody knows which.</summary>
     public bool HasUnknownLeaseHolder { get; set; }
@@ -100,7 +102,7 @@ internal sealed class MonitorState
     public WatchedReplica? NewMaster { get; set; }
 
     /// <summary>Where clients are sent.</summary>
-    public InstanceAddress CurrentAddress => NewMaster?.Address ?? Master.Address;
+    public HostPort CurrentAddress => NewMaster?.Address ?? Master.Address;
 
     public IEnumerable<WatchedInstance> Instances
     {
@@ -116,15 +118,15 @@ internal sealed class MonitorState
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>What clients are told of an instance's address. Only they: among sentinels and nodes an instance keeps the name by which it is known.</summary>
-    public InstanceAddress Shown(InstanceAddress address) =>
+    public HostPort Shown(HostPort address) =>
         Identity.TellsAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
 
-    public WatchedReplica? FindReplica(InstanceAddress address) => Replicas.Find(replica => replica.Address == address);
+    public WatchedReplica? FindReplica(HostPort address) => Replicas.Find(replica => replica.Address == address);
 
     public PeerSentinel? FindPeer(string id) => Peers.Find(peer => peer.Id == id);
 
     /// <summary>Adds a replica that was not known before.</summary>
-    public void MeetReplica(InstanceAddress address)
+    public void MeetReplica(HostPort address)
     {
         if (address == Master.Address || FindReplica(address) is not null)
             return;
@@ -152,7 +154,7 @@ internal sealed class MonitorState
     /// <param name="isLeader">Whether this sentinel leads the failover, or heard of it.</param>
     /// <param name="from">The old master.</param>
     /// <param name="to">The new one.</param>
-    public void RunClientReconfigScript(bool isLeader, InstanceAddress from, InstanceAddress to)
+    public void RunClientReconfigScript(bool isLeader, HostPort from, HostPort to)
     {
         if (Settings.ClientReconfigScript is not { } script)
             return;
@@ -172,7 +174,7 @@ internal sealed class MonitorState
     }
 
     /// <summary>Tells gateways and nodes where the master is, once per configuration.</summary>
-    public void Announce(InstanceAddress address)
+    public void Announce(HostPort address)
     {
         var announcement = new AnnounceMaster(Settings.Name, address, ConfigEpoch);
         if (announcement == _lastAnnouncement)

@@ -1,9 +1,10 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
 /// <summary>Who this sentinel is: its id (40 hexadecimal digits in production) and the address its RESP port is reached by.</summary>
-public sealed record SentinelIdentity(string Id, InstanceAddress Address)
+public sealed record SentinelIdentity(string Id, HostPort Address)
 {
     /// <summary>Whether it tells clients addresses where it knows instances by host names.</summary>
     public bool TellsAddresses { get; init; }

@@ -2,6 +2,7 @@ using System.Runtime;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
+using AkkaKv.Node.Operations;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Logging;
 using AkkaKv.Server.Operations;

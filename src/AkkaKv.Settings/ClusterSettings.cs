@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Settings;
 
 /// <summary>The cluster of AkkaKv processes: <c>akkakv.cluster</c>.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 

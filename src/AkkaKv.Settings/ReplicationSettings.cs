@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Settings;

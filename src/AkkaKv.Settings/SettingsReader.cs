@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Checkers;
@@ -30,7 +31,7 @@ internal sealed class World
         Network = new SimulatedNetwork(this, options.Network, random.Fork());
         for (var number = 1; number <= options.Nodes.Count; number++)
         {
-            InstanceAddress? master = number == 1 ? null : WorldOptions.AddressOfNode(1);
+            HostPort? master = number == 1 ? null : WorldOptions.AddressOfNode(1);
             Nodes.Add(new DataNode(this, WorldOptions.AddressOfNode(number), master, random.Fork()));
         }
         for (var number = 1; number <= options.Sentinels.Count; number++)
@@ -94,7 +95,7 @@ internal sealed class World
     /// <summary>The number of the next process.</summary>
     public int NumberProcess() => _processes++;
 
-    public DataNode NodeAt(InstanceAddress address) => Nodes.First(node => node.Address == address);
+    public DataNode NodeAt(HostPort address) => Nodes.First(node => node.Address == address);
 
     /// <summary>Everybody lives, one node is master and the others follow it.</summary>
     public bool IsHealthy => Nodes.TrueForAll(node => node.IsAlive)

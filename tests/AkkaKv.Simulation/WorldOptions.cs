@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Clients;
@@ -36,7 +37,7 @@ internal sealed record WorldOptions(
     /// <summary>How long a healed cluster may take to be one again.</summary>
     public long ConvergenceMaxMs { get; init; } = 120_000;
 
-    public static InstanceAddress AddressOfNode(int number) => new($"10.0.0.{number}", 7_000 + number);
+    public static HostPort AddressOfNode(int number) => new($"10.0.0.{number}", 7_000 + number);
 
     /// <summary>
     /// Whether a process that stood still sees first that time has passed, and then what has arrived meanwhile. In a real one that is chance; otherwise here things come in their order.

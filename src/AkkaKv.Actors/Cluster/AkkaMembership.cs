@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 

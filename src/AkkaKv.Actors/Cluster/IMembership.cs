@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 

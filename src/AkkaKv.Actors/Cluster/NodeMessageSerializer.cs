@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Node.Cluster;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 

@@ -4,6 +4,8 @@ using Akka.Event;
 using Akka.Remote;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Cluster;

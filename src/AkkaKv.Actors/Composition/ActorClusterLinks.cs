@@ -1,6 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

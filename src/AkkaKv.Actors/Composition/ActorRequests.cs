@@ -1,7 +1,7 @@
 using System.Net;
 using Akka.Actor;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Node;
+using AkkaKv.Node.Gateway;
 
 namespace AkkaKv.Actors.Composition;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Akka.Configuration;
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -6,6 +6,7 @@ using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;

@@ -1,13 +1,16 @@
 using System.Net;
 using Akka;
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Fencing;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Actors.Node;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Fencing;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Placement;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -84,7 +87,7 @@ internal sealed class ClusterActors : IClusterParts
     }
 
     /// <inheritdoc cref="INodeParts.HandOver"/>
-    public void HandOver(Action done) => Requests.Send<Done>(_lease, Fencing.HandOver.Instance, _ => done());
+    public void HandOver(Action done) => Requests.Send<Done>(_lease, AkkaKv.Node.Fencing.HandOver.Instance, _ => done());
 
     /// <inheritdoc cref="Rejoining.Stop"/>
     public void Stop(Action terminated) => _rejoining.Stop(terminated);

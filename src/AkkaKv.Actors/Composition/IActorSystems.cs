@@ -1,6 +1,7 @@
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Actors.Durability;
+using AkkaKv.Node.Durability;
 
 namespace AkkaKv.Actors.Composition;
 

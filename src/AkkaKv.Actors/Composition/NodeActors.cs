@@ -1,14 +1,16 @@
 using System.Net;
 using Akka.Actor;
 using AkkaKv.Actors.DataNode;
-using AkkaKv.Actors.Durability;
 using AkkaKv.Actors.Gateway;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Actors.Router;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -86,7 +88,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
             return;
         }
 
-        Requests.Send<object>(Keyspace, DataNode.AwaitData.Instance, answer =>
+        Requests.Send<object>(Keyspace, AkkaKv.Node.DataNode.AwaitData.Instance, answer =>
         {
             if (answer is Status.Failure failure)
                 failed(failure.Cause);

@@ -1,5 +1,5 @@
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

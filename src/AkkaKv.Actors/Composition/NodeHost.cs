@@ -1,8 +1,8 @@
 using System.Net;
 using Akka.Configuration;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 

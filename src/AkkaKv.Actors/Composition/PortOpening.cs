@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using Akka.Actor;
 using AkkaKv.Network;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -1,6 +1,6 @@
 using System.Net;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -2,13 +2,15 @@ using Akka;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Durability;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.DataNode;

@@ -3,7 +3,9 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Durability;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Fencing;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 

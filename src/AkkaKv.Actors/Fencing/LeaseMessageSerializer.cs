@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
@@ -104,7 +105,7 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     }
 
     private static LeaseRequest ReadRequest(BinaryReader reader, string masterName, string runId, int term) =>
-        new(masterName, runId, term, reader.ReadInt64(), new InstanceAddress(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
+        new(masterName, runId, term, reader.ReadInt64(), new HostPort(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
 
     private static LeaseGrant ReadGrant(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt32());

@@ -4,6 +4,7 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Gateway;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Gateway;

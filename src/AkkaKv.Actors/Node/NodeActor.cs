@@ -2,9 +2,13 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Identity;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Identity;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Peers;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;

@@ -1,8 +1,11 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Placement;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;

@@ -1,9 +1,10 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;

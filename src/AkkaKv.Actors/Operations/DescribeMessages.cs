@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaKv.Node.Operations;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Operations;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Actors.DataNode;
+using AkkaKv.Node.Operations;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 

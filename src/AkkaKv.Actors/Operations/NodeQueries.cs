@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 

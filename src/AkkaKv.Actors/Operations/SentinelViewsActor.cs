@@ -1,6 +1,6 @@
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Operations;
 

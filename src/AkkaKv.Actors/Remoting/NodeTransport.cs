@@ -9,6 +9,7 @@ using Akka.Remote.Transport;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Remoting;
 

@@ -1,14 +1,15 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 

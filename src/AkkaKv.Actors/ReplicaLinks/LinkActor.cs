@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Node;
+using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 

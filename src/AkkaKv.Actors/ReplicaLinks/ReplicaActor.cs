@@ -1,3 +1,5 @@
+using AkkaKv.Node.ReplicaLinks;
+
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary><c>/user/keyspace/replica-ADDRESS</c>: runs the <see cref="ReplicaFeeder"/> of one attached replica.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Node;
+using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 

@@ -1,3 +1,5 @@
+using AkkaKv.Node.ReplicaLinks;
+
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary><c>/user/keyspace/upstream</c>: runs the <see cref="UpstreamClient"/>, a replica's link to its master.</summary>

@@ -1,11 +1,12 @@
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Router;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

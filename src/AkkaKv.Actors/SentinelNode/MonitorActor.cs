@@ -4,6 +4,7 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;

@@ -3,6 +3,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 

@@ -1,15 +1,17 @@
 using System.Net;
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Gateway;
-using AkkaKv.Actors.Identity;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Commands.Access;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Identity;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
@@ -55,7 +56,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                 writer.Write(m.LeaderEpoch);
                 writer.Write((byte)m.Phase);
                 writer.Write(m.FailoverEpoch);
-                Write(writer, m.Successor ?? new InstanceAddress("", 0));
+                Write(writer, m.Successor ?? new HostPort("", 0));
                 writer.Write(m.Replicas.Addresses.Count);
                 foreach (var replica in m.Replicas.Addresses)
                     Write(writer, replica);
@@ -112,19 +113,19 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
         };
     }
 
-    private static void Write(BinaryWriter writer, InstanceAddress address)
+    private static void Write(BinaryWriter writer, HostPort address)
     {
         writer.Write(address.Host);
         writer.Write(address.Port);
     }
 
-    private static InstanceAddress ReadAddress(BinaryReader reader) => new(reader.ReadString(), reader.ReadInt32());
+    private static HostPort ReadAddress(BinaryReader reader) => new(reader.ReadString(), reader.ReadInt32());
 
     private static AddressSet ReadAddresses(BinaryReader reader)
     {
         var count = reader.ReadInt32();
         // No memory for what is only announced: each one is read before the next.
-        var addresses = new List<InstanceAddress>();
+        var addresses = new List<HostPort>();
         for (var index = 0; index < count; index++)
             addresses.Add(ReadAddress(reader));
         return new AddressSet(addresses);

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
 using AkkaKv.Node;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 

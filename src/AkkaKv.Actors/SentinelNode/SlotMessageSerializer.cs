@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Node.Cluster;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;

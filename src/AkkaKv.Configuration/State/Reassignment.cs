@@ -1,5 +1,6 @@
-using AkkaKv.Actors.LifeCycle;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;

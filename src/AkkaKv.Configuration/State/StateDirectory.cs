@@ -1,5 +1,5 @@
-using AkkaKv.Actors.Composition;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Composition;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

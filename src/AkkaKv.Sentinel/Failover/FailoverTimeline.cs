@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -22,8 +24,8 @@ namespace AkkaKv.Sentinel;
 public sealed record FailoverTimeline(
     string MasterName,
     long Epoch,
-    InstanceAddress From,
-    InstanceAddress? To,
+    HostPort From,
+    HostPort? To,
     bool Manual,
     string Outcome,
     long? LastReplyAt,

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -58,7 +60,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         }
     }
 
-    private void Observe(InstanceAddress newMaster)
+    private void Observe(HostPort newMaster)
     {
         foreach (var replica in monitor.Replicas)
         {
@@ -78,7 +80,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         }
     }
 
-    private void Order(InstanceAddress newMaster)
+    private void Order(HostPort newMaster)
     {
         var underWay = monitor.Replicas.Count(replica => replica.Reconfiguration is Reconfiguration.Sent or Reconfiguration.InProgress);
         foreach (var replica in monitor.Replicas)
@@ -93,7 +95,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
     }
 
     /// <summary>Time is over: whoever is left is told at least, best effort.</summary>
-    private void OrderRest(InstanceAddress newMaster)
+    private void OrderRest(HostPort newMaster)
     {
         foreach (var replica in monitor.Replicas)
         {
@@ -102,7 +104,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         }
     }
 
-    private void Order(WatchedReplica replica, InstanceAddress newMaster, string eventName)
+    private void Order(WatchedReplica replica, HostPort newMaster, string eventName)
     {
         RoleOrder.Follow(replica.Link, newMaster);
         replica.Reconfiguration = Reconfiguration.Sent;

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -12,11 +14,11 @@ internal static class RoleOrder
     /// <summary>To one that has become the master before anybody ordered it: the clients that it has found by now may stay.</summary>
     public static void RemainMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: false);
 
-    public static void Follow(InstanceLink link, InstanceAddress master) =>
+    public static void Follow(InstanceLink link, HostPort master) =>
         Send(link, master.Host, master.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), disconnects: true);
 
     /// <summary>The master waits until that replica has everything, and lets it take over; if that takes too long it goes on itself.</summary>
-    public static void HandOver(InstanceLink master, InstanceAddress replica, long pauseMaxMs) => master.Send(
+    public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
         CommandTag.Handover,
         "FAILOVER",
         "TO",

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -17,7 +19,7 @@ internal sealed class LeaseBook
     private readonly FailoverMachine _failover;
     private readonly ElectionSchedule _schedule;
     private readonly List<(LeaseRequest Request, long ArrivedAt)> _waiting = [];
-    private InstanceAddress? _formerHolder;
+    private HostPort? _formerHolder;
     private LeaseRequest? _holder;
     private long _holderSince;
     private long _until;
@@ -170,7 +172,7 @@ internal sealed class LeaseBook
     private WatchedInstance? Find(LeaseRequest request) =>
         _monitor.Instances.FirstOrDefault(instance => instance.Address == request.Address || instance.RunId == request.RunId);
 
-    private InstanceAddress AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
+    private HostPort AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
 
     /// <summary>
     /// A failover is under way, with this sentinel's vote, that takes the master for dead, or in which the master was asked to give its role away and this is another
@@ -190,7 +192,7 @@ internal sealed class LeaseBook
     }
 
     /// <summary>The leader that has this sentinel's vote is promoting this node. To wait until it has told that it did would cost every failover a few milliseconds.</summary>
-    private bool IsSuccessor(InstanceAddress address)
+    private bool IsSuccessor(HostPort address)
     {
         if (_failover.State >= FailoverState.SendReplicaOfNoOne)
             return _failover.Promoted?.Address == address;

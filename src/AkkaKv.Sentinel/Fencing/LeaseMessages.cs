@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>What a master and the sentinels tell each other about its right to take writes. Delivered at most once.</summary>
@@ -15,7 +17,7 @@ public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 /// <param name="IsDirect">
 /// Nothing stands between the sentinels and the process at that address: when connections are refused there, its own kernel does it, and the process is gone.
 /// </param>
-public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, InstanceAddress Address, bool IsDirect)
+public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, HostPort Address, bool IsDirect)
     : LeaseMessage(MasterName, RunId, Term)
 {
     /// <summary>The number that this master wants to have among the masters of the shard, larger than that of any before it; 0: it needs none, because there is no quorum.</summary>

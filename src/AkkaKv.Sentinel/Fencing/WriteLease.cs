@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -14,7 +16,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="address">Where the master is reached.</param>
 /// <param name="now">Since when it is the master.</param>
 /// <param name="epoch">With a quorum: a number that no master before has had, as far as this node knows. 0: there is no quorum.</param>
-public sealed class WriteLease(string masterName, string runId, int term, InstanceAddress address, long now, long epoch = 0)
+public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
 {
     /// <summary>How long writes wait for a lost lease before they are refused.</summary>
     public const long PatienceMs = 1_000;

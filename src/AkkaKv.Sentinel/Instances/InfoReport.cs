@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
@@ -38,7 +39,7 @@ internal sealed class InfoReport
     /// <summary>An AkkaKv master refuses writes for want of a lease.</summary>
     public bool HasLostLease { get; private set; }
 
-    public List<InstanceAddress> Replicas { get; } = [];
+    public List<HostPort> Replicas { get; } = [];
 
     public static InfoReport Parse(string info)
     {
@@ -141,7 +142,7 @@ internal sealed class InfoReport
             position++;
         }
         if (!string.IsNullOrEmpty(host) && port is > 0 and <= 65535)
-            Replicas.Add(new InstanceAddress(host, port));
+            Replicas.Add(new HostPort(host, port));
     }
 
     private static long Number(ReadOnlySpan<char> text) =>

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
@@ -29,7 +30,7 @@ internal sealed class InstanceLink
     private bool _isForeign;
     private readonly Queue<long> _infoAsked = new();
 
-    public InstanceLink(MonitorState monitor, InstanceAddress address)
+    public InstanceLink(MonitorState monitor, HostPort address)
     {
         _monitor = monitor;
         Address = address;
@@ -45,7 +46,7 @@ internal sealed class InstanceLink
         Up,
     }
 
-    public InstanceAddress Address { get; }
+    public HostPort Address { get; }
 
     /// <summary>The number the host knows the present connection by; 0 when there is none.</summary>
     public int Number { get; private set; }

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>Another sentinel that watches the same master: known by its messages, never asked in vain.</summary>
@@ -8,7 +10,7 @@ internal sealed class PeerSentinel
 
     private readonly MonitorState _monitor;
 
-    public PeerSentinel(MonitorState monitor, string id, InstanceAddress address)
+    public PeerSentinel(MonitorState monitor, string id, HostPort address)
     {
         _monitor = monitor;
         Id = id;
@@ -18,7 +20,7 @@ internal sealed class PeerSentinel
 
     public string Id { get; }
 
-    public InstanceAddress Address { get; set; }
+    public HostPort Address { get; set; }
 
     /// <summary>When its last message came, of any kind.</summary>
     public long HeardAt { get; set; }

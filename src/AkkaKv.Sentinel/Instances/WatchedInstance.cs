@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>What the master and a replica have in common: a link, a run id, a reported role, and being down or not.</summary>
@@ -16,10 +18,10 @@ internal abstract class WatchedInstance
 
     public InstanceLink Link { get; }
 
-    public InstanceAddress Address => Link.Address;
+    public HostPort Address => Link.Address;
 
     /// <summary>The address that clients are told.</summary>
-    public InstanceAddress ShownAddress => Monitor.Shown(Address);
+    public HostPort ShownAddress => Monitor.Shown(Address);
 
     public string RunId { get; set; } = "";
 

@@ -1,9 +1,11 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>The instance that this sentinel takes for the master.</summary>
 internal sealed class WatchedMaster : WatchedInstance
 {
-    public WatchedMaster(MonitorState monitor, InstanceAddress address)
+    public WatchedMaster(MonitorState monitor, HostPort address)
         : base(monitor, new InstanceLink(monitor, address), InstanceRole.Master)
     {
     }
@@ -50,7 +52,7 @@ internal sealed class WatchedMaster : WatchedInstance
         && Monitor.Now - since > Monitor.Settings.DownAfterMs + Monitor.Settings.MasterRebootDownAfterMs;
 
     /// <summary>The master it follows itself, with its link up, when it is a replica in truth; otherwise null.</summary>
-    public InstanceAddress? RefersTo { get; set; }
+    public HostPort? RefersTo { get; set; }
 
     /// <inheritdoc/>
     public override string Details => $"master {Monitor.Settings.Name} {ShownAddress.Host} {ShownAddress.Port}";

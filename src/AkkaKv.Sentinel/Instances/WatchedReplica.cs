@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>How far a replica has come in being pointed at a new master.</summary>
@@ -19,7 +21,7 @@ internal enum Reconfiguration
 /// <summary>A known replica of the watched master.</summary>
 internal sealed class WatchedReplica : WatchedInstance
 {
-    public WatchedReplica(MonitorState monitor, InstanceAddress address)
+    public WatchedReplica(MonitorState monitor, HostPort address)
         : base(monitor, new InstanceLink(monitor, address), InstanceRole.Replica)
     {
     }
@@ -50,7 +52,7 @@ internal sealed class WatchedReplica : WatchedInstance
     }
 
     /// <summary>The master it says it follows; null while unknown.</summary>
-    public InstanceAddress? MasterAddress { get; set; }
+    public HostPort? MasterAddress { get; set; }
 
     public long MasterAddressSince { get; set; }
 

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>Addresses without an order, compared by what they contain: a message with the same ones is the same message.</summary>
@@ -6,17 +8,17 @@ public sealed class AddressSet : IEquatable<AddressSet>
     /// <summary>No address.</summary>
     public static readonly AddressSet Empty = new([]);
 
-    private readonly InstanceAddress[] _addresses;
+    private readonly HostPort[] _addresses;
 
     /// <summary>The set of these addresses.</summary>
-    public AddressSet(IEnumerable<InstanceAddress> addresses) =>
+    public AddressSet(IEnumerable<HostPort> addresses) =>
         _addresses = [.. addresses.Distinct().OrderBy(address => address.Host, StringComparer.Ordinal).ThenBy(address => address.Port)];
 
     /// <summary>What it contains, always in the same order.</summary>
-    public IReadOnlyList<InstanceAddress> Addresses => _addresses;
+    public IReadOnlyList<HostPort> Addresses => _addresses;
 
     /// <summary>Whether this address is one of them.</summary>
-    public bool Contains(InstanceAddress address) => _addresses.AsSpan().Contains(address);
+    public bool Contains(HostPort address) => _addresses.AsSpan().Contains(address);
 
     /// <inheritdoc/>
     public bool Equals(AddressSet? other) => other is not null && _addresses.AsSpan().SequenceEqual(other._addresses);

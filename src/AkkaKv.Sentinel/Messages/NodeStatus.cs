@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>What an instance says it is.</summary>
@@ -23,10 +25,10 @@ public enum InstanceRole
 /// <param name="ReplicationOffset">How much of the replication stream it has.</param>
 /// <param name="Priority">Its replica-priority; 0 means never promote.</param>
 public sealed record NodeStatus(
-    InstanceAddress Address,
+    HostPort Address,
     string RunId,
     InstanceRole Role,
-    InstanceAddress? MasterAddress,
+    HostPort? MasterAddress,
     bool MasterLinkUp,
     long MasterLinkDownMs,
     long ReplicationOffset,

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>What sentinels tell each other about one master. Plain values, carried by remoting; delivered at most once and in any order.</summary>
@@ -34,9 +36,9 @@ public enum FailoverPhase
 public sealed record SentinelHello(
     string MasterName,
     string SenderId,
-    InstanceAddress SenderAddress,
+    HostPort SenderAddress,
     long CurrentEpoch,
-    InstanceAddress MasterAddress,
+    HostPort MasterAddress,
     long ConfigEpoch,
     bool MasterDown,
     string Leader,
@@ -45,7 +47,7 @@ public sealed record SentinelHello(
     long FailoverEpoch) : PeerMessage(MasterName, SenderId)
 {
     /// <summary>The replica that the sender, an elected leader, is making the master; null before it has chosen one.</summary>
-    public InstanceAddress? Successor { get; init; }
+    public HostPort? Successor { get; init; }
 
     /// <summary>
     /// The replicas of that master which the sender is connected to. A sentinel without its memory learns of them here, when the master itself is gone or names others.
@@ -63,7 +65,7 @@ public sealed record SentinelHello(
 public sealed record CandidacyNotice(string MasterName, string SenderId) : PeerMessage(MasterName, SenderId);
 
 /// <summary>The sender forgot a dead replica because a user said so; whoever finds it dead too forgets it as well.</summary>
-public sealed record ReplicaForgotten(string MasterName, string SenderId, InstanceAddress Address) : PeerMessage(MasterName, SenderId);
+public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPort Address) : PeerMessage(MasterName, SenderId);
 
 /// <summary>The sender is a candidate in this epoch and knows the configuration of that config epoch.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)

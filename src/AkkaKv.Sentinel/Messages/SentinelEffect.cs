@@ -1,10 +1,12 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>Something the host must do. Effects are performed strictly in the order of the outbox.</summary>
 public abstract record SentinelEffect;
 
 /// <summary>Connect to the address; answer with <see cref="LinkOpened"/> or <see cref="LinkLost"/> for that number.</summary>
-public sealed record OpenLink(int Link, InstanceAddress Address) : SentinelEffect;
+public sealed record OpenLink(int Link, HostPort Address) : SentinelEffect;
 
 /// <summary>Drop the link without a further input for it.</summary>
 public sealed record CloseLink(int Link) : SentinelEffect;
@@ -50,7 +52,7 @@ public sealed record TellPeer(string PeerId, PeerMessage Message) : SentinelEffe
 public sealed record TellPeers(PeerMessage Message) : SentinelEffect;
 
 /// <summary>Send to the node at that address, which has asked for it.</summary>
-public sealed record GrantLease(InstanceAddress Address, LeaseGrant Grant) : SentinelEffect;
+public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEffect;
 
 /// <summary>How loud an event is: Redis's log marks <c>*</c> and <c>#</c>.</summary>
 public enum EventLevel
@@ -78,7 +80,7 @@ public sealed record WriteLog(EventLevel Level, string Line) : SentinelEffect;
 /// The master is elsewhere from now on: for routers, gateways and data nodes, as soon as it is decided and earlier than the
 /// +switch-master event of the sentinel that leads the failover.
 /// </summary>
-public sealed record AnnounceMaster(string MasterName, InstanceAddress Address, long ConfigEpoch) : SentinelEffect;
+public sealed record AnnounceMaster(string MasterName, HostPort Address, long ConfigEpoch) : SentinelEffect;
 
 /// <summary>
 /// The master is about to give its role away: routers keep from now on what they have not sent yet, until they hear of the new one, so that a moment later nothing is under way
@@ -110,10 +112,10 @@ public sealed record CrashProcess : SentinelEffect;
 /// <param name="ConfigEpoch">The epoch in which the address was decided.</param>
 /// <param name="InTilt">Whether this monitor distrusts its clock.</param>
 public sealed record MasterSummary(
-    string Name, string Status, InstanceAddress Address, int Replicas, int Sentinels, long ConfigEpoch, bool InTilt)
+    string Name, string Status, HostPort Address, int Replicas, int Sentinels, long ConfigEpoch, bool InTilt)
 {
     /// <summary>The master's address as nodes know it, which may be a name where clients are told an address.</summary>
-    public InstanceAddress NodeAddress { get; init; } = Address;
+    public HostPort NodeAddress { get; init; } = Address;
 
     /// <summary>The replicas that have announced themselves.</summary>
     public AddressSet ReplicaAddresses { get; init; } = AddressSet.Empty;

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>Everything that can happen to a <see cref="MasterMonitor"/>. One door: <see cref="MasterMonitor.Step"/>.</summary>
@@ -80,10 +82,10 @@ public sealed record LossAccepted : SentinelInput
 /// <summary>A replica is this master's no longer: SENTINEL FORGET named it, or it says that it belongs to another shard.</summary>
 /// <param name="Address">The replica.</param>
 /// <param name="IsElsewhere">It has said so itself, and may be alive.</param>
-public sealed record ReplicaDismissed(InstanceAddress Address, bool IsElsewhere = false) : SentinelInput;
+public sealed record ReplicaDismissed(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
 /// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
-public sealed record PeerFound(string Id, InstanceAddress Address) : SentinelInput;
+public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 
 /// <summary>A data node told its state.</summary>
 public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
@@ -94,12 +96,12 @@ public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's process.</param>
 /// <param name="ForMs">How long it has been at that.</param>
-public sealed record NodeAtWork(InstanceAddress Address, string RunId, long ForMs) : SentinelInput;
+public sealed record NodeAtWork(HostPort Address, string RunId, long ForMs) : SentinelInput;
 
 /// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
 /// <param name="Master">The master that it chose.</param>
 /// <param name="ConfigEpoch">The epoch in which that was decided.</param>
-public sealed record ConfigurationRecalled(InstanceAddress Master, long ConfigEpoch) : SentinelInput;
+public sealed record ConfigurationRecalled(HostPort Master, long ConfigEpoch) : SentinelInput;
 
 /// <summary>A master asks for a lease, or gives it back.</summary>
 public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;

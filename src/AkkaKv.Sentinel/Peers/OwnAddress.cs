@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class OwnAddress(MonitorState monitor)
 {
-    private readonly HashSet<InstanceAddress> _told = [];
+    private readonly HashSet<HostPort> _told = [];
     private string _localHost = "";
 
     /// <summary>A connection was established from this address.</summary>
@@ -17,7 +19,7 @@ internal sealed class OwnAddress(MonitorState monitor)
     }
 
     /// <summary>The address to tell now.</summary>
-    public InstanceAddress Tell()
+    public HostPort Tell()
     {
         var address = monitor.Identity.Address;
         if (address.Host is "*" or "0.0.0.0" or "::" or "::*" && _localHost.Length > 0)
@@ -27,7 +29,7 @@ internal sealed class OwnAddress(MonitorState monitor)
     }
 
     /// <summary>Whether a greeting from there may be an own one.</summary>
-    public bool WasTold(InstanceAddress address) => _told.Contains(address);
+    public bool WasTold(HostPort address) => _told.Contains(address);
 
     private static bool IsLoopback(string host) => host == "::1" || host.StartsWith("127.", StringComparison.Ordinal);
 }

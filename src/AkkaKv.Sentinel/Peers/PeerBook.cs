@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -22,7 +24,7 @@ internal sealed class PeerBook(
         : monitor.HelloPeriodMs;
 
     /// <summary>A sentinel was found by gossip or spoke for the first time.</summary>
-    public PeerSentinel? Meet(string id, InstanceAddress address)
+    public PeerSentinel? Meet(string id, HostPort address)
     {
         if (id == monitor.Identity.Id)
             return null;
@@ -225,7 +227,7 @@ internal sealed class PeerBook(
     /// Where ids are not declared, who greets from an address takes the place of the one before, as in Redis: that one will never be missed, because its PINGs are answered at the same
     /// address.
     /// </summary>
-    private void ForgetFormer(InstanceAddress address)
+    private void ForgetFormer(HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)
         {
@@ -235,7 +237,7 @@ internal sealed class PeerBook(
     }
 
     /// <summary>A sentinel that came back under a new id at the same address replaces the one that is gone.</summary>
-    private void ForgetDuplicate(string id, InstanceAddress address)
+    private void ForgetDuplicate(string id, HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address && peer.IsDown) is { } gone)
         {

@@ -1,10 +1,12 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
 /// A RESP connection that is kept open and nothing more: to a Redis Sentinel, or for listening at an instance. Who owns it decides what is
 /// sent and how long it may be silent.
 /// </summary>
-internal sealed class PlainLink(MonitorState monitor, InstanceAddress address)
+internal sealed class PlainLink(MonitorState monitor, HostPort address)
 {
     private const long ReconnectPauseMs = 1_000;
 
@@ -12,7 +14,7 @@ internal sealed class PlainLink(MonitorState monitor, InstanceAddress address)
     private long _since;
     private long _connectAt = monitor.Now;
 
-    public InstanceAddress Address { get; } = address;
+    public HostPort Address { get; } = address;
 
     /// <summary>The number the host knows the present connection by; 0 when there is none.</summary>
     public int Number { get; private set; }

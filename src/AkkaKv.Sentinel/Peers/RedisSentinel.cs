@@ -1,7 +1,9 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>The conversation with one Redis Sentinel: it is pinged, greeted, and asked for its opinion and its vote.</summary>
-internal sealed class RedisSentinel(MonitorState monitor, string id, InstanceAddress address)
+internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort address)
 {
     /// <summary>The epochs for which votes were asked and not answered yet, in order; 0 for a question about the opinion alone.</summary>
     private readonly Queue<long> _asked = new();

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -8,7 +10,7 @@ namespace AkkaKv.Sentinel;
 internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, FailoverMachine failover)
 {
     private readonly Dictionary<string, RedisSentinel> _sentinels = new(StringComparer.Ordinal);
-    private readonly Dictionary<InstanceAddress, PlainLink> _listening = [];
+    private readonly Dictionary<HostPort, PlainLink> _listening = [];
     private readonly HashSet<string> _strangers = new(StringComparer.Ordinal);
     private readonly OwnAddress _ownAddress = new(monitor);
     private string _lastGreeting = "";

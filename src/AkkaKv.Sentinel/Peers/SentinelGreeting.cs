@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
@@ -7,7 +8,7 @@ namespace AkkaKv.Sentinel;
 /// the master to be. Eight fields by comma: <c>ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch</c>.
 /// </summary>
 public sealed record SentinelGreeting(
-    string SenderId, InstanceAddress SenderAddress, long CurrentEpoch, string MasterName, InstanceAddress MasterAddress, long ConfigEpoch)
+    string SenderId, HostPort SenderAddress, long CurrentEpoch, string MasterName, HostPort MasterAddress, long ConfigEpoch)
 {
     /// <summary>The channel.</summary>
     public const string Channel = "__sentinel__:hello";
@@ -28,7 +29,7 @@ public sealed record SentinelGreeting(
             return null;
         }
         return new SentinelGreeting(
-            fields[2], new InstanceAddress(fields[0], senderPort), currentEpoch, fields[4], new InstanceAddress(fields[5], masterPort), configEpoch);
+            fields[2], new HostPort(fields[0], senderPort), currentEpoch, fields[4], new HostPort(fields[5], masterPort), configEpoch);
     }
 
     /// <summary>The form that is published.</summary>

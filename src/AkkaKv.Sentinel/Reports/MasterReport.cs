@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -18,7 +20,7 @@ namespace AkkaKv.Sentinel;
 public sealed record MasterReport(
     string Name,
     string Status,
-    InstanceAddress Address,
+    HostPort Address,
     long ConfigEpoch,
     int Quorum,
     long DownAfterMs,
@@ -67,7 +69,7 @@ public sealed record MasterReport(
 /// <param name="Offset">Its replication offset, as it said last.</param>
 /// <param name="Priority">Which replica is promoted first: the smallest; 0 never. 0 for the master.</param>
 /// <param name="SilentMs">Since its last valid reply.</param>
-public sealed record InstanceReport(InstanceAddress Address, bool IsMaster, bool IsDown, bool IsInStep, long Offset, int Priority, long SilentMs)
+public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown, bool IsInStep, long Offset, int Priority, long SilentMs)
 {
     internal static InstanceReport Of(WatchedInstance instance, long now)
     {
@@ -83,7 +85,7 @@ public sealed record InstanceReport(InstanceAddress Address, bool IsMaster, bool
 /// <param name="Address">Its RESP port.</param>
 /// <param name="IsDown">Nothing was heard of it for too long.</param>
 /// <param name="SeesMasterDown">Its opinion of the master.</param>
-public sealed record PeerReport(string Id, InstanceAddress Address, bool IsDown, bool SeesMasterDown)
+public sealed record PeerReport(string Id, HostPort Address, bool IsDown, bool SeesMasterDown)
 {
     internal static PeerReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 }
@@ -97,7 +99,7 @@ public sealed record PeerReport(string Id, InstanceAddress Address, bool IsDown,
 /// <param name="BeganMsAgo">Since its beginning: the old master's last reply or, asked for by hand, the request.</param>
 /// <param name="Steps">The steps that were reached, in order, in milliseconds from the beginning.</param>
 public sealed record FailoverReport(
-    long Epoch, InstanceAddress From, InstanceAddress? To, bool Manual, string Outcome, long BeganMsAgo, IReadOnlyList<(string Name, long Ms)> Steps)
+    long Epoch, HostPort From, HostPort? To, bool Manual, string Outcome, long BeganMsAgo, IReadOnlyList<(string Name, long Ms)> Steps)
 {
     internal static FailoverReport Of(FailoverTimeline timeline, long now)
     {

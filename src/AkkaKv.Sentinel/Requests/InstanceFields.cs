@@ -131,7 +131,7 @@ internal static class InstanceFields
         return string.Join(',', flags);
     }
 
-    private static void AddIdentity(FieldList fields, InstanceAddress address, string runId)
+    private static void AddIdentity(FieldList fields, HostPort address, string runId)
     {
         fields.Add("ip", address.Host);
         fields.Add("port", address.Port);

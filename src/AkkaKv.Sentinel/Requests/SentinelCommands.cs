@@ -145,7 +145,7 @@ public static class SentinelCommands
             directory.Watch(new MasterSettings
             {
                 Name = request[2],
-                Address = new InstanceAddress(request[3], (int)port),
+                Address = new HostPort(request[3], (int)port),
                 Quorum = (int)Math.Min(quorum, int.MaxValue),
                 DownAfterMs = directory.Timings.DefaultDownAfterMs,
                 FailoverTimeoutMs = directory.Timings.DefaultFailoverTimeoutMs,

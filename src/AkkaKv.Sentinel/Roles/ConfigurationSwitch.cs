@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
     /// False for a former master that was only declared here and that no other sentinel ever named: it and its replicas may be another
     /// cluster's, and are let go. To make them replicas of this cluster's master would destroy their data.
     /// </param>
-    public void SwitchTo(InstanceAddress address, bool keepsFormer = true)
+    public void SwitchTo(HostPort address, bool keepsFormer = true)
     {
         var former = monitor.Master;
         var name = monitor.Settings.Name;

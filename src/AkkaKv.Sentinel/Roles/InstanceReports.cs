@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>Takes in what an instance says about itself, by INFO or by its own message.</summary>
@@ -58,7 +60,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         monitor.Event(EventLevel.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
     }
 
-    private void MeetReplica(InstanceAddress address)
+    private void MeetReplica(HostPort address)
     {
         monitor.MeetReplica(address);
         if (monitor.FindReplica(address) is { } replica)
@@ -129,6 +131,6 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         }
     }
 
-    private static InstanceAddress? MasterOf(InfoReport report) =>
-        report.MasterHost is { Length: > 0 } host ? new InstanceAddress(host, report.MasterPort) : null;
+    private static HostPort? MasterOf(InfoReport report) =>
+        report.MasterHost is { Length: > 0 } host ? new HostPort(host, report.MasterPort) : null;
 }

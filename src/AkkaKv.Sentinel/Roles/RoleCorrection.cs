@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -13,7 +15,7 @@ namespace AkkaKv.Sentinel;
 internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failover, ConfigurationSwitch configuration)
 {
     private const long RepeatMs = 1_000;
-    private readonly Dictionary<InstanceAddress, long> _orderedAt = [];
+    private readonly Dictionary<HostPort, long> _orderedAt = [];
     private readonly SecondEntries _secondEntries = new(monitor);
 
     /// <summary>How long an instance that was never lost from sight may differ before it is corrected.</summary>

@@ -1,7 +1,9 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>A sentinel that was met: its id and where clients reach it.</summary>
-public sealed record KnownSentinel(string Id, InstanceAddress Address);
+public sealed record KnownSentinel(string Id, HostPort Address);
 
 /// <summary>
 /// What must outlive a sentinel's process for one master: the epochs and the vote, which must never be taken back, and what was learned
@@ -18,12 +20,12 @@ public sealed record KnownSentinel(string Id, InstanceAddress Address);
 /// <param name="RunTimeSettings">The settings when SENTINEL MONITOR or SENTINEL SET made them; null when they are as declared.</param>
 public sealed record MasterState(
     string Name,
-    InstanceAddress Address,
+    HostPort Address,
     long ConfigEpoch,
     long CurrentEpoch,
     string Leader,
     long LeaderEpoch,
-    IReadOnlyList<InstanceAddress> Replicas,
+    IReadOnlyList<HostPort> Replicas,
     IReadOnlyList<KnownSentinel> Sentinels,
     MasterSettings? RunTimeSettings)
 {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
@@ -195,7 +196,7 @@ public static class SentinelStateCodec
         return read;
     }
 
-    private static void WriteAddress(Utf8JsonWriter json, string? name, InstanceAddress address)
+    private static void WriteAddress(Utf8JsonWriter json, string? name, HostPort address)
     {
         if (name is null)
             json.WriteStartObject();
@@ -206,7 +207,7 @@ public static class SentinelStateCodec
         json.WriteEndObject();
     }
 
-    private static InstanceAddress ReadAddress(JsonElement address) => new(Text(address, "host"), address.GetProperty("port").GetInt32());
+    private static HostPort ReadAddress(JsonElement address) => new(Text(address, "host"), address.GetProperty("port").GetInt32());
 
     private static string Text(JsonElement owner, string name) =>
         owner.GetProperty(name).GetString() ?? throw new FormatException($"The sentinel state has no {name}.");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
 using AkkaKv.Slots;

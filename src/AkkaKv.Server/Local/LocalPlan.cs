@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using AkkaKv.Hocon;
 using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Actors.Composition;
+using AkkaKv.Node.Operations;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Server.Metrics;
 

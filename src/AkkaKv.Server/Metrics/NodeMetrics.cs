@@ -1,4 +1,5 @@
-using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 

@@ -1,7 +1,9 @@
 using System.Net.Sockets;
 using System.Text;
-using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 using AkkaKv.Server.Http;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Settings;

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Operations;

@@ -2,6 +2,7 @@ using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;

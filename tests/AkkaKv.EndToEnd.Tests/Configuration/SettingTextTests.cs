@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Router;
+using AkkaKv.Node.Router;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Text.Json;
-using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
+using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Server.Operations;
 

@@ -2,14 +2,16 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -213,8 +215,8 @@ internal sealed class SentinelGroup : IAsyncDisposable
                 if (from == to)
                     continue;
                 var hello = new SentinelHello(
-                    "mymaster", SentinelIds.Of("group", $"sentinel-{from}"), new InstanceAddress("127.0.0.1", OurPorts[from]), 0,
-                    new InstanceAddress("127.0.0.1", _masterPort), 0, false, "", 0, FailoverPhase.None, 0);
+                    "mymaster", SentinelIds.Of("group", $"sentinel-{from}"), new HostPort("127.0.0.1", OurPorts[from]), 0,
+                    new HostPort("127.0.0.1", _masterPort), 0, false, "", 0, FailoverPhase.None, 0);
                 _ours[to].Tell(hello, _ours[from]);
             }
         }

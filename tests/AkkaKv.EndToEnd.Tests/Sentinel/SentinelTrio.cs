@@ -1,13 +1,14 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
@@ -116,8 +117,8 @@ internal sealed class SentinelTrio : IAsyncDisposable
                 if (from == to)
                     continue;
                 var hello = new SentinelHello(
-                    "mymaster", SentinelIds.Of("trio", $"sentinel-{from}"), new InstanceAddress("127.0.0.1", SentinelPorts[from]), 0,
-                    new InstanceAddress("127.0.0.1", BasePort), 0, false, "", 0, FailoverPhase.None, 0);
+                    "mymaster", SentinelIds.Of("trio", $"sentinel-{from}"), new HostPort("127.0.0.1", SentinelPorts[from]), 0,
+                    new HostPort("127.0.0.1", BasePort), 0, false, "", 0, FailoverPhase.None, 0);
                 _sentinels[to].Tell(hello, _sentinels[from]);
             }
         }

@@ -4,6 +4,8 @@ using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Simulation.Actors;

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Node.Cluster;
 using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Actors;

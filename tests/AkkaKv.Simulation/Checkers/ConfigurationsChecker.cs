@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Engine;
 
@@ -6,7 +7,7 @@ namespace AkkaKv.Simulation.Checkers;
 /// <summary>A config epoch stands for one address: two sentinels never send clients to different masters under the same number.</summary>
 internal sealed class ConfigurationsChecker
 {
-    private readonly Dictionary<long, (InstanceAddress Address, string Sentinel)> _masters = [];
+    private readonly Dictionary<long, (HostPort Address, string Sentinel)> _masters = [];
 
     public void Announced(string sentinel, AnnounceMaster announcement)
     {

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Node.Cluster;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.DataNodes;
 using AkkaKv.Simulation.Engine;
@@ -37,7 +38,7 @@ internal sealed class WritingClient : SimulatedProcess, IMasterListener
     private long _connectAt;
     private long _servedAt;
 
-    public WritingClient(World world, SimulationRandom random, InstanceAddress declaredMaster)
+    public WritingClient(World world, SimulationRandom random, HostPort declaredMaster)
         : base(world, "client")
     {
         _random = random;

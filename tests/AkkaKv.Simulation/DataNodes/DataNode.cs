@@ -22,9 +22,9 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
     private NodeHandover? _handover;
     private KeyspaceWork? _work;
     private long _lastNumber;
-    private (bool IsMaster, InstanceAddress? Master, bool IsUp) _lastStatus;
+    private (bool IsMaster, HostPort? Master, bool IsUp) _lastStatus;
 
-    public DataNode(World world, InstanceAddress address, InstanceAddress? declaredMaster, SimulationRandom random)
+    public DataNode(World world, HostPort address, HostPort? declaredMaster, SimulationRandom random)
         : base(world, $"d{address.Port % 100}")
     {
         Address = address;
@@ -33,10 +33,10 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
         History = new ReplicationHistory(new ReplicationBuffer(), ReplicationId.None);
     }
 
-    public InstanceAddress Address { get; }
+    public HostPort Address { get; }
 
     /// <summary>What its configuration file says; changes only where orders are remembered.</summary>
-    public InstanceAddress? DeclaredMaster { get; private set; }
+    public HostPort? DeclaredMaster { get; private set; }
 
     /// <summary>The last RDB file.</summary>
     public SavedSnapshot? Disk { get; set; }
@@ -67,7 +67,7 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
 
     public bool IsMaster => Uplink is null;
 
-    public InstanceAddress? MasterAddress => Uplink?.Master;
+    public HostPort? MasterAddress => Uplink?.Master;
 
     /// <summary>Whether it would take a write now.</summary>
     public bool MayWrite => IsAlive && IsMaster && (!World.Options.Fencing || _lease!.IsHeld);
@@ -123,13 +123,13 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
     public bool IsHandingOver => _handover is { IsUnderWay: true };
 
     /// <summary>FAILOVER TO host port TIMEOUT ms. Returns an error's text, or null.</summary>
-    public string? BeginHandover(InstanceAddress target, long timeoutMs, bool isForced = false) => _handover!.Begin(target, timeoutMs, isForced);
+    public string? BeginHandover(HostPort target, long timeoutMs, bool isForced = false) => _handover!.Begin(target, timeoutMs, isForced);
 
     /// <summary>The target has answered the request to take over.</summary>
     public void OnHandoverAnswered(bool accepted) => _handover?.Answered(accepted);
 
     /// <summary>Follows the replica that has everything, and asks it to take over.</summary>
-    public void HandOverTo(InstanceAddress target, TakeoverRequest takeover) => Follow(target, takeover);
+    public void HandOverTo(HostPort target, TakeoverRequest takeover) => Follow(target, takeover);
 
     /// <summary>PSYNC … FAILOVER: the master gives its role to this replica. Returns why not, or null.</summary>
     public string? TakeOver(ReplicationId id, long offset, ReplicaHandshake handshake, Endpoint master, Downlink asking)
@@ -142,13 +142,13 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
     }
 
     /// <summary>REPLICAOF host port.</summary>
-    public void Follow(InstanceAddress master)
+    public void Follow(HostPort master)
     {
         _handover?.Drop();
         Follow(master, TakeoverRequest.None);
     }
 
-    private void Follow(InstanceAddress master, TakeoverRequest takeover)
+    private void Follow(HostPort master, TakeoverRequest takeover)
     {
         if (Uplink is { } present && present.Master == master)
             return;
@@ -347,7 +347,7 @@ internal sealed class DataNode : SimulatedProcess, IAcceptor
     public void Log(string text) => World.Trace.Note(Name, text);
 
     /// <summary>Opens a connection for replication.</summary>
-    public Endpoint Connect(InstanceAddress master) => World.Network.Connect(this, World.NodeAt(master), ConnectionKind.Replication);
+    public Endpoint Connect(HostPort master) => World.Network.Connect(this, World.NodeAt(master), ConnectionKind.Replication);
 
     public IReadOnlyList<ReplicaView> Replicas() => Roster.Views(Now);
 

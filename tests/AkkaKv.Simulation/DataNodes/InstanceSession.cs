@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Networking;
 
@@ -56,10 +57,10 @@ internal sealed class InstanceSession
                 _node.TakeRole();
                 return (ReplyKind.Status, "OK");
             case ["SLAVEOF", var host, var port]:
-                _node.Follow(new InstanceAddress(host, int.Parse(port)));
+                _node.Follow(new HostPort(host, int.Parse(port)));
                 return (ReplyKind.Status, "OK");
             case ["FAILOVER", "TO", var host, var port, "TIMEOUT", var timeout]:
-                return _node.BeginHandover(new InstanceAddress(host, int.Parse(port)), long.Parse(timeout)) is { } error
+                return _node.BeginHandover(new HostPort(host, int.Parse(port)), long.Parse(timeout)) is { } error
                     ? (ReplyKind.Error, error)
                     : (ReplyKind.Status, "OK");
             case ["CLIENT", "KILL", "TYPE", "normal"]:

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 
@@ -17,7 +18,7 @@ internal sealed class NodeHandover(World world, DataNode node)
     public bool IsUnderWay => _core.IsUnderWay;
 
     /// <summary>FAILOVER TO host port TIMEOUT ms, perhaps with FORCE. Returns an error's text, or null.</summary>
-    public string? Begin(InstanceAddress target, long timeoutMs, bool isForced)
+    public string? Begin(HostPort target, long timeoutMs, bool isForced)
     {
         var request = new FailoverRequest(target.Host, target.Port, isForced, timeoutMs);
         var error = _core.Request(node.MonotonicNow, request, !node.IsMaster, node.Roster, _outbox);
@@ -83,7 +84,7 @@ internal sealed class NodeHandover(World world, DataNode node)
                         write();
                     break;
                 case FailoverEffect.FollowTarget target:
-                    node.HandOverTo(new InstanceAddress(target.Host, target.Port), target.Takeover);
+                    node.HandOverTo(new HostPort(target.Host, target.Port), target.Takeover);
                     break;
                 case FailoverEffect.TakeRoleBack:
                     node.BecomeMaster();

@@ -22,7 +22,7 @@ internal sealed class Uplink
     private long? _downSince;
     private int _loads;
 
-    public Uplink(DataNode node, InstanceAddress master, TakeoverRequest takeover)
+    public Uplink(DataNode node, HostPort master, TakeoverRequest takeover)
     {
         _node = node;
         Master = master;
@@ -32,7 +32,7 @@ internal sealed class Uplink
             master.Host, master.Port, node.Address.Port, TimeoutMs: node.Options.ReplicationTimeoutMs, Takeover: takeover));
     }
 
-    public InstanceAddress Master { get; }
+    public HostPort Master { get; }
 
     public UpstreamState State => _core.State;
 

@@ -100,7 +100,7 @@ internal sealed class RoutedConnection : IRouterEffects
     private void Connect(MasterAddress address)
     {
         var world = _router.Surroundings;
-        var endpoint = world.Network.Connect(_router, world.NodeAt(new InstanceAddress(address.Host, address.Port)), ConnectionKind.Resp);
+        var endpoint = world.Network.Connect(_router, world.NodeAt(new HostPort(address.Host, address.Port)), ConnectionKind.Resp);
         endpoint.Opened = () => Connected(endpoint, address);
         endpoint.Received = payload => FromUpstream(endpoint, (byte[])payload);
         endpoint.Closed = _ =>

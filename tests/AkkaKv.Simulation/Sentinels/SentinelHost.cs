@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Simulation.DataNodes;
 using AkkaKv.Simulation.Engine;
@@ -25,7 +26,7 @@ internal sealed class SentinelHost : SimulatedProcess
         : base(world, id)
     {
         _random = random;
-        Identity = new SentinelIdentity(id, new InstanceAddress("10.0.1.1", port));
+        Identity = new SentinelIdentity(id, new HostPort("10.0.1.1", port));
         Disk = new SentinelDisk(world, id);
         _timer = new DeadlineTimer(this, () => Feed(TimePassed.Instance));
     }

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
@@ -25,7 +26,7 @@ internal sealed class SlotMaster(SlotWorld world, string shard, int number)
             return;
         _rights = New(world, shard);
         _mover = new SlotMover(world, this, _rights);
-        _lease = new WriteLease(shard, $"{shard}/{number}/{++_starts}", 1, new InstanceAddress(shard, number), world.NowMs);
+        _lease = new WriteLease(shard, $"{shard}/{number}/{++_starts}", 1, new HostPort(shard, number), world.NowMs);
         Ask(_starts);
         Work(_starts);
     }

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.DataNode;
+using AkkaKv.Node.DataNode;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -6,7 +7,7 @@ namespace AkkaKv.Tests.Fencing;
 /// <summary>To whom a sentinel promises itself, and what it does not do while it has.</summary>
 public class LeaseBookTests
 {
-    private static readonly InstanceAddress Replica = new("127.0.0.1", 7002);
+    private static readonly HostPort Replica = new("127.0.0.1", 7002);
 
     [Fact]
     public void The_master_gets_a_lease_that_is_over_when_its_silence_counts_as_down()
@@ -242,18 +243,18 @@ public class LeaseBookTests
     }
 
     /// <summary>A leader that has this sentinel's vote promotes that node.</summary>
-    private static void Lead(MonitorProbe probe, string leader, long epoch, InstanceAddress successor)
+    private static void Lead(MonitorProbe probe, string leader, long epoch, HostPort successor)
     {
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", leader, epoch, 0) { SparesLease = true }));
         probe.Feed(new PeerMessageArrived(Hello(leader, MonitorProbe.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
     }
 
-    private static SentinelHello Hello(string sender, InstanceAddress master, long configEpoch) => new(
-        "mymaster", sender, new InstanceAddress("127.0.0.1", 26_379), configEpoch, master, configEpoch, false, "", 0, FailoverPhase.None, 0);
+    private static SentinelHello Hello(string sender, HostPort master, long configEpoch) => new(
+        "mymaster", sender, new HostPort("127.0.0.1", 26_379), configEpoch, master, configEpoch, false, "", 0, FailoverPhase.None, 0);
 
     private static MasterState Remembered() => new("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null);
 
-    private static void Ask(MonitorProbe probe, string runId, InstanceAddress address, bool isDirect = true) =>
+    private static void Ask(MonitorProbe probe, string runId, HostPort address, bool isDirect = true) =>
         probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", runId, 1, 77, address, isDirect)));
 
     private static List<LeaseGrant> Grants(MonitorProbe probe) => [.. probe.Effects.OfType<GrantLease>().Select(effect => effect.Grant)];

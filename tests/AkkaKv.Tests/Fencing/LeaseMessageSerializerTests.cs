@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Fencing;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
@@ -13,11 +14,11 @@ public sealed class LeaseMessageSerializerTests : IDisposable
 
     public static TheoryData<LeaseMessage> Messages() =>
     [
-        new LeaseRequest("mymaster", new string('a', 40), 3, long.MaxValue, new InstanceAddress("db-1.local", 6379), IsDirect: true),
+        new LeaseRequest("mymaster", new string('a', 40), 3, long.MaxValue, new HostPort("db-1.local", 6379), IsDirect: true),
         new LeaseReturned("mymaster", new string('a', 40), int.MaxValue),
         new HandoverRequest("mymaster", new string('a', 40), 3),
         new LeaseGrant("mymaster", new string('a', 40), 3, 12, new string('b', 40), 1_000, 2),
-        new LeaseRequest("mymaster", new string('a', 40), 3, 12, new InstanceAddress("db-1.local", 6379), IsDirect: false) { Epoch = 7, Establishes = true },
+        new LeaseRequest("mymaster", new string('a', 40), 3, 12, new HostPort("db-1.local", 6379), IsDirect: false) { Epoch = 7, Establishes = true },
         new HandoverRequest("mymaster", new string('a', 40), 3) { LacksData = true },
         new LeaseGrant("mymaster", new string('a', 40), 3, 12, new string('b', 40), 0, 2) { Epoch = 8, IsEstablished = true },
         new LeaseGrant("shard1", new string('a', 40), 3, 12, new string('b', 40), 0, 2) { Epoch = 8, IsEstablished = true, SlotMap = 5 },

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
@@ -44,5 +45,5 @@ public sealed class MasterEpochTests
         Assert.Equal(afterLoss, afterLoss.After(established));
     }
 
-    private static LeaseRequest Ask(string runId, long epoch) => new("mymaster", runId, 1, 0, new InstanceAddress("10.0.0.1", 7001), IsDirect: true) { Epoch = epoch };
+    private static LeaseRequest Ask(string runId, long epoch) => new("mymaster", runId, 1, 0, new HostPort("10.0.0.1", 7001), IsDirect: true) { Epoch = epoch };
 }

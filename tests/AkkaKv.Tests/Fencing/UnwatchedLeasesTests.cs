@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
@@ -23,5 +24,5 @@ public class UnwatchedLeasesTests
         Assert.NotNull(_leases.On(Request("a"), 1_003));
     }
 
-    private static LeaseRequest Request(string runId) => new("other", runId, 1, 7, new InstanceAddress("10.0.0.1", 6379), IsDirect: true);
+    private static LeaseRequest Request(string runId) => new("other", runId, 1, 7, new HostPort("10.0.0.1", 6379), IsDirect: true);
 }

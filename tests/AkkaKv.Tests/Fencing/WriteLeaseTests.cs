@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
@@ -5,7 +6,7 @@ namespace AkkaKv.Tests.Fencing;
 /// <summary>A master's own side of its lease, with three voters whose leases last 1,000 ms.</summary>
 public class WriteLeaseTests
 {
-    private readonly WriteLease _lease = new("mymaster", "run", 1, new InstanceAddress("10.0.0.1", 6379), 0);
+    private readonly WriteLease _lease = new("mymaster", "run", 1, new HostPort("10.0.0.1", 6379), 0);
 
     [Fact]
     public void One_sentinel_of_three_is_no_majority()

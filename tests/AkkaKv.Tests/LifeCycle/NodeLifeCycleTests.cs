@@ -1,6 +1,5 @@
-using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

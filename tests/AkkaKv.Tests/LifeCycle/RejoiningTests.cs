@@ -1,5 +1,5 @@
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
 
 namespace AkkaKv.Tests.LifeCycle;
 

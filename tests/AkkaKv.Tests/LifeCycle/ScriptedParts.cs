@@ -1,7 +1,7 @@
 using System.Globalization;
-using AkkaKv.Actors.DataNode;
-using AkkaKv.Actors.LifeCycle;
 using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.LifeCycle;

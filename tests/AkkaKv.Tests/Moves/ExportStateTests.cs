@@ -1,5 +1,5 @@
-using AkkaKv.Actors.Moves;
-using static AkkaKv.Actors.Moves.ExportStage;
+using AkkaKv.Node.Moves;
+using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Tests.Moves;
 

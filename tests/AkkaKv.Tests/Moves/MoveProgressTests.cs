@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Moves;
+using AkkaKv.Node.Moves;
 
 namespace AkkaKv.Tests.Moves;
 

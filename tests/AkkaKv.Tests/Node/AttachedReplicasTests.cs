@@ -1,6 +1,6 @@
 using System.Net;
 using Akka.Actor;
-using AkkaKv.Actors.ReplicaLinks;
+using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Tests.Node;
 

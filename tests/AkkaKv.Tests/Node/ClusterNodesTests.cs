@@ -1,4 +1,5 @@
-using AkkaKv.Actors.Node;
+using AkkaKv.Node.Peers;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.Node;

@@ -1,5 +1,5 @@
-using AkkaKv.Actors.Gateway;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Node.Gateway;
 
 namespace AkkaKv.Tests.Node;
 

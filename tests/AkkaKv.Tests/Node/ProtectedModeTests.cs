@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Actors.Gateway;
+using AkkaKv.Node.Gateway;
 
 namespace AkkaKv.Tests.Node;
 

@@ -1,7 +1,8 @@
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Node;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Peers;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;

@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Node;
 

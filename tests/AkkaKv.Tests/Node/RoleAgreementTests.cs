@@ -1,5 +1,5 @@
-using AkkaKv.Actors.Cluster;
-using AkkaKv.Actors.DataNode;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Tests.Node;
 

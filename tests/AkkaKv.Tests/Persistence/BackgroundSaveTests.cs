@@ -1,8 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.DataNode;
-using AkkaKv.Actors.Saving;
 using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Saving;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

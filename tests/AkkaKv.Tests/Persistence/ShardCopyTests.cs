@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Saving;
+using AkkaKv.Node.Saving;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Persistence;

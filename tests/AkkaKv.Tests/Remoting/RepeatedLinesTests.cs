@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Remoting;
+using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Remoting;
 

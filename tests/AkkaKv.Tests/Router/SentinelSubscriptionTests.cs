@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Threading.Channels;
-using AkkaKv.Actors.Cluster;
-using AkkaKv.Actors.Router;
 using AkkaKv.Network;
 using AkkaKv.Node;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Router;
 
 namespace AkkaKv.Tests.Router;
 

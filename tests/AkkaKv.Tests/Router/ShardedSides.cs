@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Actors.Router;
+using AkkaKv.Node.Router;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Shards;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Actors.Router;
 using AkkaKv.Commands.Table;
+using AkkaKv.Node.Router;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Shards;

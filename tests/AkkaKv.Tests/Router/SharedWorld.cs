@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Actors.Router;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Routing.Shards;

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -54,10 +55,10 @@ public class DetectionTests
     [Fact]
     public void Replicas_become_known_from_another_sentinel_that_is_connected_to_them()
     {
-        var replica = new InstanceAddress("127.0.0.1", 7002);
+        var replica = new HostPort("127.0.0.1", 7002);
         var probe = new MonitorProbe().Connect();
         probe.Feed(new PeerMessageArrived(new SentinelHello(
-            "mymaster", "s2", new InstanceAddress("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0)
+            "mymaster", "s2", new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0)
         {
             Replicas = new AddressSet([replica]),
         }));
@@ -67,7 +68,7 @@ public class DetectionTests
     [Fact]
     public void A_sentinel_that_comes_back_under_a_new_id_before_it_was_missed_is_counted_once()
     {
-        var address = new InstanceAddress("127.0.0.1", 26002);
+        var address = new HostPort("127.0.0.1", 26002);
         var probe = new MonitorProbe().Connect().Feed(new PeerFound("before", address)).Feed(new PeerFound("after", address));
         for (var i = 0; i < 10; i++)
         {
@@ -91,8 +92,8 @@ public class DetectionTests
             probe.Pass(200).Pong();
             foreach (var (peer, port) in new[] { ("s2", 7002), ("s3", 7003) })
             {
-                var taken = new InstanceAddress("127.0.0.1", port);
-                probe.Feed(new PeerMessageArrived(new SentinelHello("mymaster", peer, new InstanceAddress("127.0.0.1", 26000 + port), 0, taken, 0, false, "", 0, FailoverPhase.None, 0)));
+                var taken = new HostPort("127.0.0.1", port);
+                probe.Feed(new PeerMessageArrived(new SentinelHello("mymaster", peer, new HostPort("127.0.0.1", 26000 + port), 0, taken, 0, false, "", 0, FailoverPhase.None, 0)));
             }
         }
 
@@ -123,7 +124,7 @@ public class DetectionTests
         var probe = new MonitorProbe().Connect();
         var status = new NodeStatus(MonitorProbe.Master, "aaaa", InstanceRole.Master, null, false, 0, 0, 100);
         Assert.Equal(1000, After(status));
-        Assert.Equal(1000, After(status with { Address = new InstanceAddress("127.0.0.1", 7002), RunId = "bbbb", NodeTimeoutMs = 3000 }));
+        Assert.Equal(1000, After(status with { Address = new HostPort("127.0.0.1", 7002), RunId = "bbbb", NodeTimeoutMs = 3000 }));
         Assert.Equal(5000, After(status with { NodeTimeoutMs = 5000 }));
         probe.Feed(new SettingsChanged(probe.Monitor.Settings with { DownAfterMs = 700 }, "down-after-milliseconds", "700"));
         Assert.Equal(700, After(status with { NodeTimeoutMs = 5000 }));
@@ -138,7 +139,7 @@ public class DetectionTests
     public void A_master_that_keeps_telling_to_be_a_replica_is_down_soon_unless_the_declaration_may_be_wrong(long configEpoch, bool isDown)
     {
         var probe = new MonitorProbe(restored: new MasterState("mymaster", MonitorProbe.Master, configEpoch, configEpoch, "", 0, [], [], null)).Connect();
-        var elsewhere = new InstanceAddress("127.0.0.1", 7002);
+        var elsewhere = new HostPort("127.0.0.1", 7002);
         for (var passedMs = 0; passedMs < 4_000; passedMs += 500)
         {
             probe.Feed(new NodeStatusArrived(new NodeStatus(MonitorProbe.Master, "aaaa", InstanceRole.Replica, elsewhere, false, 0, 0, 100)));
@@ -268,10 +269,10 @@ public class DetectionTests
     {
         var probe = new MonitorProbe().Connect();
         probe.Feed(new NodeStatusArrived(new NodeStatus(
-            new InstanceAddress("127.0.0.1", 7002), new string('b', 40), InstanceRole.Replica, MonitorProbe.Master, true, 0, 5, 100)));
+            new HostPort("127.0.0.1", 7002), new string('b', 40), InstanceRole.Replica, MonitorProbe.Master, true, 0, 5, 100)));
         Assert.Contains("+slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001", probe.Events);
     }
 
     private static SentinelHello Opinion(string sender) => new(
-        "mymaster", sender, new InstanceAddress("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None, 0);
+        "mymaster", sender, new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None, 0);
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Sentinel.World;
@@ -43,7 +44,7 @@ public sealed class ForeignNodeTests
         Assert.Equal(Own, SentinelIdentity.ClusterIdOf(name));
     }
 
-    private static IdentityChanged Identity(string clusterId) => new(new SentinelIdentity("s1", new InstanceAddress("127.0.0.1", 26001)) { ClusterId = clusterId });
+    private static IdentityChanged Identity(string clusterId) => new(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { ClusterId = clusterId });
 
     private static MonitorProbe Watch(string sentinelId, string nodeId, long forMs)
     {

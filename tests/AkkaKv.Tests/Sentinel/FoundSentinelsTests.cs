@@ -57,7 +57,7 @@ public class FoundSentinelsTests
     public void Who_listens_on_all_addresses_tells_the_one_from_which_it_connects(string listens)
     {
         var world = new RedisSentinelProbe(voters: null);
-        world.Feed(new IdentityChanged(new SentinelIdentity("s1", new InstanceAddress(listens, 26001))));
+        world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort(listens, 26001))));
         foreach (var (host, told) in new[] { ("127.0.0.1", "127.0.0.1"), ("10.0.0.21", "10.0.0.21"), ("127.0.0.1", "10.0.0.21") })
         {
             world.Feed(new LinkOpened(world.Effects.OfType<OpenLink>().First().Link) { LocalHost = host });
@@ -105,7 +105,7 @@ public class FoundSentinelsTests
         return Encoding.UTF8.GetString(output.ToArray())[1..].TrimEnd();
     }
 
-    private static InstanceAddress At(int port) => new("127.0.0.1", port);
+    private static HostPort At(int port) => new("127.0.0.1", port);
 
     private static HelloHeard Greeting(string id, int port, long epoch = 0) =>
         new($"{new SentinelGreeting(id, At(port), epoch, "mymaster", MonitorProbe.Master, 0)}");

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -58,7 +59,7 @@ public class FutileFailoverTests
         {
             world.AddSentinel(
                 id,
-                new MasterSettings { Name = "mymaster", Address = new InstanceAddress("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1_000 },
+                new MasterSettings { Name = "mymaster", Address = new HostPort("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1_000 },
                 DeclaredVoters.Of("s1", "s2", "s3"));
         }
 

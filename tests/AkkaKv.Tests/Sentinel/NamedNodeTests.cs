@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -17,7 +18,7 @@ public class NamedNodeTests
         {
             _world.AddSentinel(
                 id,
-                new MasterSettings { Name = "mymaster", Address = new InstanceAddress("db1", 7001), Quorum = 2, DownAfterMs = 1000 },
+                new MasterSettings { Name = "mymaster", Address = new HostPort("db1", 7001), Quorum = 2, DownAfterMs = 1000 },
                 DeclaredVoters.Of("s1", "s2", "s3"));
         }
 
@@ -50,9 +51,9 @@ public class NamedNodeTests
     {
         foreach (var sentinel in _world.Sentinels)
         {
-            sentinel.Feed(new IdentityChanged(new SentinelIdentity(sentinel.Id, new InstanceAddress("127.0.0.1", 26000)) { TellsAddresses = true }));
+            sentinel.Feed(new IdentityChanged(new SentinelIdentity(sentinel.Id, new HostPort("127.0.0.1", 26000)) { TellsAddresses = true }));
             sentinel.Feed(new HostReached("db1", "10.0.0.1"));
-            Assert.Equal(new InstanceAddress("10.0.0.1", 7001), sentinel.Summary!.Address);
+            Assert.Equal(new HostPort("10.0.0.1", 7001), sentinel.Summary!.Address);
         }
 
         FailOverTo(7002);

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -162,7 +163,7 @@ public class ReplicaSelectionTests
         {
             world.AddSentinel(
                 id,
-                new MasterSettings { Name = "mymaster", Address = new InstanceAddress("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1000 },
+                new MasterSettings { Name = "mymaster", Address = new HostPort("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1000 },
                 DeclaredVoters.Of("s1", "s2", "s3"));
         }
         return world;

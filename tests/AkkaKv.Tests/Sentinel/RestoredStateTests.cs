@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -6,8 +7,8 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>Whom a sentinel that has restarted still watches, while no failover has decided who is the master and the declaration counts.</summary>
 public class RestoredStateTests
 {
-    private static readonly InstanceAddress Second = new("127.0.0.1", 7002);
-    private static readonly InstanceAddress Third = new("127.0.0.1", 7003);
+    private static readonly HostPort Second = new("127.0.0.1", 7002);
+    private static readonly HostPort Third = new("127.0.0.1", 7003);
 
     [Fact]
     public void The_master_that_it_had_found_in_the_declared_ones_place_is_not_forgotten()
@@ -26,9 +27,9 @@ public class RestoredStateTests
         Assert.Equal([MonitorProbe.Master], Watched(probe));
     }
 
-    private static IEnumerable<InstanceAddress> Watched(MonitorProbe probe) =>
+    private static IEnumerable<HostPort> Watched(MonitorProbe probe) =>
         probe.Effects.OfType<OpenLink>().Select(link => link.Address).OrderBy(address => address.Port);
 
-    private static MasterState Remembered(InstanceAddress master, params InstanceAddress[] replicas) =>
+    private static MasterState Remembered(HostPort master, params HostPort[] replicas) =>
         new("mymaster", master, ConfigEpoch: 0, CurrentEpoch: 0, "", 0, replicas, [], null);
 }

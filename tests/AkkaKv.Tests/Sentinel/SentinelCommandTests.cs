@@ -18,7 +18,7 @@ public class SentinelCommandTests
         {
             _world.AddSentinel(
                 id,
-                new MasterSettings { Name = "mymaster", Address = new InstanceAddress("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1000 },
+                new MasterSettings { Name = "mymaster", Address = new HostPort("127.0.0.1", 7001), Quorum = 2, DownAfterMs = 1000 },
                 DeclaredVoters.Of("s1", "s2", "s3"));
         }
         _world.Run(3000);

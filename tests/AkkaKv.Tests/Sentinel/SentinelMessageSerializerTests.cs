@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
@@ -14,19 +15,19 @@ public sealed class SentinelMessageSerializerTests : IDisposable
     public static TheoryData<PeerMessage> Messages() =>
     [
         new SentinelHello(
-            "mymaster", new string('a', 40), new InstanceAddress("::1", 26379), 7, new InstanceAddress("db-1.local", 6379), 5, true,
+            "mymaster", new string('a', 40), new HostPort("::1", 26379), 7, new HostPort("db-1.local", 6379), 5, true,
             new string('b', 40), 7, FailoverPhase.Leading, 7),
-        new SentinelHello("mymaster", "s1", new InstanceAddress("::1", 26379), 7, new InstanceAddress("::1", 6379), 5, true, "s1", 7, FailoverPhase.Leading, 7)
+        new SentinelHello("mymaster", "s1", new HostPort("::1", 26379), 7, new HostPort("::1", 6379), 5, true, "s1", 7, FailoverPhase.Leading, 7)
         {
-            Successor = new InstanceAddress("::1", 6380),
-            Replicas = new AddressSet([new InstanceAddress("db-2.local", 6379), new InstanceAddress("::1", 6380)]),
+            Successor = new HostPort("::1", 6380),
+            Replicas = new AddressSet([new HostPort("db-2.local", 6379), new HostPort("::1", 6380)]),
         },
-        new SentinelHello("mymaster", "s1", new InstanceAddress("::1", 26379), 7, new InstanceAddress("::1", 6379), 5, true, "s1", 7, FailoverPhase.Leading, 7)
+        new SentinelHello("mymaster", "s1", new HostPort("::1", 26379), 7, new HostPort("::1", 6379), 5, true, "s1", 7, FailoverPhase.Leading, 7)
         {
             MasterEpoch = new MasterEpoch(12, "db-1.local:6379", IsEstablished: true),
         },
         new CandidacyNotice("mymaster", "s1"),
-        new ReplicaForgotten("mymaster", "s1", new InstanceAddress("::1", 7002)),
+        new ReplicaForgotten("mymaster", "s1", new HostPort("::1", 7002)),
         new VoteRequest("mymaster", "s1", long.MaxValue, 3),
         new VoteRequest("mymaster", "s1", 4, 3) { SparesLease = true },
         new VoteReply("mymaster", "s2", 4, "", 0),

@@ -97,7 +97,7 @@ public class SentinelSessionTests
     public void Info_shows_each_master_in_redis_form()
     {
         var facts = new SentinelFacts("r", 1, 26379, 5, "akkakv", 1, 2, 3, 4, 5, 0, 0.5, 0.25, -1, 0, 1, 2);
-        var summary = new MasterSummary("mymaster", "ok", new InstanceAddress("127.0.0.1", 6379), 2, 3, 0, false);
+        var summary = new MasterSummary("mymaster", "ok", new HostPort("127.0.0.1", 6379), 2, 3, 0, false);
         Assert.Equal(
             "# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:0\r\nsentinel_tilt_since_seconds:-1\r\nsentinel_running_scripts:1\r\n"
             + "sentinel_scripts_queue_length:2\r\nsentinel_simulate_failure_flags:0\r\n"

@@ -1,7 +1,8 @@
 using Akka.Event;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
@@ -64,6 +65,6 @@ public sealed class SentinelStateJournalTests : IDisposable
     }
 
     private void Watch(string name) => _journal.Change(
-        _journal.State.With(new MasterState(name, new InstanceAddress("127.0.0.1", 7001), 0, 0, "", 0, [], [], null)),
+        _journal.State.With(new MasterState(name, new HostPort("127.0.0.1", 7001), 0, 0, "", 0, [], [], null)),
         () => _durable.Add(name));
 }

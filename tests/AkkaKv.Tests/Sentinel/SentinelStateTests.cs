@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
@@ -8,13 +9,13 @@ public class SentinelStateTests
 {
     private static readonly SentinelState Full = SentinelState.New(new string('a', 40))
         .With(new MasterState(
-            "my \"master\"", new InstanceAddress("::1", 7002), 3, 5, new string('b', 40), 5,
-            [new InstanceAddress("127.0.0.1", 7001), new InstanceAddress("db-3.local", 7003)],
-            [new KnownSentinel(new string('c', 40), new InstanceAddress("127.0.0.1", 26002))],
+            "my \"master\"", new HostPort("::1", 7002), 3, 5, new string('b', 40), 5,
+            [new HostPort("127.0.0.1", 7001), new HostPort("db-3.local", 7003)],
+            [new KnownSentinel(new string('c', 40), new HostPort("127.0.0.1", 26002))],
             new MasterSettings
             {
                 Name = "my \"master\"",
-                Address = new InstanceAddress("::1", 7001),
+                Address = new HostPort("::1", 7001),
                 Quorum = 2,
                 DownAfterMs = 1234,
                 AuthPassword = "secret",
@@ -22,7 +23,7 @@ public class SentinelStateTests
                 MasterRebootDownAfterMs = 5,
                 CommandNames = CommandNames.Usual.With("CONFIG", "x1").With("INFO", "x2"),
             }))
-        .With(new MasterState("other", new InstanceAddress("127.0.0.1", 1), 0, 0, "", 0, [], [], null))
+        .With(new MasterState("other", new HostPort("127.0.0.1", 1), 0, 0, "", 0, [], [], null))
         .Without("gone");
 
     [Theory]

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;
 
@@ -169,7 +170,7 @@ public class VoteTests
         new(new VoteRequest("mymaster", candidate, epoch, ConfigEpoch: 0));
 
     private static SentinelHello Hello(string sender) => new(
-        "mymaster", sender, new InstanceAddress("127.0.0.1", 26000 + sender[1]), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
+        "mymaster", sender, new HostPort("127.0.0.1", 26000 + sender[1]), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
 
     private static VoteReply LastReply(MonitorProbe probe, string to) => probe.Effects
         .OfType<TellPeer>().Where(tell => tell.PeerId == to).Select(tell => tell.Message).OfType<VoteReply>().Last();

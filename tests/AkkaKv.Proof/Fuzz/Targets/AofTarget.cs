@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 

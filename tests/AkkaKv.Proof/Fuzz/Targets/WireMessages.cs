@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
@@ -54,11 +55,11 @@ internal static class WireMessages
     public static IEnumerable<(object Message, string Manifest)> Examples(Random random)
     {
         string text = new((char)random.Next(32, 500), random.Next(0, 50));
-        var address = new InstanceAddress(random.Next(2) == 0 ? "127.0.0.1" : text, random.Next(65536));
+        var address = new HostPort(random.Next(2) == 0 ? "127.0.0.1" : text, random.Next(65536));
         yield return (new SentinelHello(
             "mymaster", text, address, random.NextInt64(), address, random.NextInt64(), random.Next(2) == 0, text, random.Next(), FailoverPhase.Leading, random.Next())
         {
-            Replicas = new AddressSet([address, new InstanceAddress(text, random.Next())]),
+            Replicas = new AddressSet([address, new HostPort(text, random.Next())]),
         }, "sentinel-hello/3");
         yield return (new CandidacyNotice("mymaster", text), "candidacy-notice/1");
         yield return (new VoteRequest("mymaster", text, random.NextInt64(), random.Next()), "vote-request/2");

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Proof.Soak.Links;
 using AkkaKv.Proof.Soak.Topology;
+using AkkaKv.Protocol;
 using AkkaKv.Server;
 using AkkaKv.Server.Local;
 using AkkaKv.Settings;

@@ -1,5 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Proof.Soak.Topology;
+using AkkaKv.Protocol;
 using AkkaKv.Server.Local;
 using AkkaKv.Settings;
 

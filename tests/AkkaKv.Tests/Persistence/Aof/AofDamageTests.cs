@@ -1,9 +1,9 @@
 using System.Text;
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
 using AkkaKv.Node;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

@@ -1,9 +1,9 @@
-using AkkaKv.Actors.Saving;
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Node;
+using AkkaKv.Node.Saving;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 

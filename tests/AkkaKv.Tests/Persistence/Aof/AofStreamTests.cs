@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Node;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

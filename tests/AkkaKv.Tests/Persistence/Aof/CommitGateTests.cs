@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Saving.Aof;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

@@ -1,4 +1,3 @@
-using AkkaKv.Actors.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

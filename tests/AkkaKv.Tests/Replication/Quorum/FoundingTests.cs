@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
 
@@ -38,7 +39,7 @@ public class FoundingTests
     [Fact]
     public void A_master_that_served_before_does_not_undo_an_accepted_loss_with_its_next_lease()
     {
-        var lease = new WriteLease("mymaster", "run", 1, new InstanceAddress("a", 1), now: 0, epoch: 1) { Establishes = true };
+        var lease = new WriteLease("mymaster", "run", 1, new HostPort("a", 1), now: 0, epoch: 1) { Establishes = true };
         lease.OnGrant(new LeaseGrant("mymaster", "run", 1, AskedAt: 0, "s1", LengthMs: 0, Needed: 2) { Epoch = EpochGeneration.Length }, now: 1);
         var request = lease.Ask(now: 1)!;
         Assert.Equal((AfterLoss, false), (request.Epoch, request.Establishes));

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Event;
-using AkkaKv.Actors.Durability;
 using AkkaKv.Node;
+using AkkaKv.Node.Durability;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 

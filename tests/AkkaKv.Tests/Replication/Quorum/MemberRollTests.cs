@@ -1,4 +1,4 @@
-using AkkaKv.Actors.Durability;
+using AkkaKv.Node.Durability;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;

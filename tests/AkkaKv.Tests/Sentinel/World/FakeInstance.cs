@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
@@ -9,7 +10,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
 
     public int Port { get; } = port;
 
-    public InstanceAddress Address => new("127.0.0.1", Port);
+    public HostPort Address => new("127.0.0.1", Port);
 
     public bool IsAlive { get; private set; }
 

@@ -42,7 +42,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         _incarnation++;
         _scheduledFor = long.MaxValue;
         Monitor = new MasterMonitor(
-            new SentinelIdentity(Id, new InstanceAddress("127.0.0.1", Port)),
+            new SentinelIdentity(Id, new HostPort("127.0.0.1", Port)),
             settings,
             new SentinelTimings(),
             voters,

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
@@ -10,7 +11,7 @@ internal sealed class MonitorProbe
     public MonitorProbe(int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false)
     {
         Monitor = new MasterMonitor(
-            new SentinelIdentity("s1", new InstanceAddress("127.0.0.1", 26001)),
+            new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),
             new MasterSettings { Name = "mymaster", Address = Master, Quorum = quorum, DownAfterMs = downAfterMs },
             new SentinelTimings(),
             areFound ? null : voters ?? DeclaredVoters.Of("s1"),
@@ -19,7 +20,7 @@ internal sealed class MonitorProbe
             1);
     }
 
-    public static InstanceAddress Master { get; } = new("127.0.0.1", 7001);
+    public static HostPort Master { get; } = new("127.0.0.1", 7001);
 
     public MasterMonitor Monitor { get; }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
@@ -13,7 +14,7 @@ internal sealed class RedisSentinelProbe
     private bool _masterIsSilent;
 
     public RedisSentinelProbe(DeclaredVoters? voters, int quorum = 1) => Monitor = new MasterMonitor(
-        new SentinelIdentity("s1", new InstanceAddress("127.0.0.1", 26001)),
+        new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),
         new MasterSettings { Name = "mymaster", Address = MonitorProbe.Master, Quorum = quorum, DownAfterMs = 1000 },
         new SentinelTimings(),
         voters,

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
@@ -117,7 +118,7 @@ internal sealed class ScenarioScript
                 new MasterSettings
                 {
                     Name = "mymaster",
-                    Address = new InstanceAddress("127.0.0.1", (int)Option(words, id, Option(words, "master", 7001))),
+                    Address = new HostPort("127.0.0.1", (int)Option(words, id, Option(words, "master", 7001))),
                     Quorum = (int)Option(words, "quorum", 2),
                     DownAfterMs = Option(words, "down-after", 1000),
                     ParallelSyncs = (int)Option(words, "parallel-syncs", 1),

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
@@ -96,7 +97,7 @@ internal sealed class SentinelWorld
     /// <summary>A data node tells every sentinel its state, with its link to its master up if it has one.</summary>
     public void Tell(FakeInstance instance)
     {
-        InstanceAddress? master = instance.MasterPort == 0 ? null : Instance(instance.MasterPort)!.Address;
+        HostPort? master = instance.MasterPort == 0 ? null : Instance(instance.MasterPort)!.Address;
         var role = master is null ? InstanceRole.Master : InstanceRole.Replica;
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
         {

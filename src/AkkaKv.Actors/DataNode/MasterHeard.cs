@@ -1,8 +1,0 @@
-using AkkaKv.Actors.Cluster;
-
-namespace AkkaKv.Actors.DataNode;
-
-/// <summary>A sentinel has said who is master.</summary>
-/// <param name="Change">What it said.</param>
-/// <param name="IsSelf">The master is this node.</param>
-internal sealed record MasterHeard(MasterChanged Change, bool IsSelf);

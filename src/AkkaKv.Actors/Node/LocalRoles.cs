@@ -1,6 +1,0 @@
-using AkkaKv.Node;
-
-namespace AkkaKv.Actors.Node;
-
-/// <summary>The actors of this node's roles; null for a role that it does not have.</summary>
-internal sealed record LocalRoles(IMailbox? Keyspace, IMailbox? Sentinel, IMailbox? Router);

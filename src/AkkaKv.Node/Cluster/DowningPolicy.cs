@@ -1,0 +1,41 @@
+namespace AkkaKv.Node.Cluster;
+
+/// <summary>Decides which members are removed: those that no node on this side of a partition reaches. A node never removes itself.</summary>
+/// <remarks>
+/// Membership decides nothing about data, so both sides of a partition may go on; <see cref="SeedWatch"/> unites them afterwards. The side with most sentinels acts first. By the time the other
+/// side acts its gossip is ignored, so a partition that heals at that moment cannot down the members that serve.
+/// </remarks>
+/// <param name="stableAfterMs">How long a member is cut off before the side with most sentinels removes it.</param>
+internal sealed class DowningPolicy(long stableAfterMs)
+{
+    /// <summary>A side without most sentinels waits this many times longer. It must act too, because the sentinels may be dead.</summary>
+    private const int MinorityFactor = 4;
+
+    private Dictionary<string, long> _cutOffForMs = [];
+
+    /// <summary>Returns the members to remove now.</summary>
+    /// <param name="members">All members that are not down or exiting, in the same order at every node.</param>
+    /// <param name="elapsedMs">The time that this process has run since the last call.</param>
+    public IReadOnlyList<string> Look(IReadOnlyList<MemberView> members, long elapsedMs)
+    {
+        _cutOffForMs = members.Where(member => member.IsUnreachable && !member.IsReached)
+            .ToDictionary(member => member.Address, member => _cutOffForMs.TryGetValue(member.Address, out var forMs) ? forMs + elapsedMs : 0);
+        var waitMs = HasMostSentinels(members) ? stableAfterMs : MinorityFactor * stableAfterMs;
+        return [.. _cutOffForMs.Where(member => member.Value >= waitMs).Select(member => member.Key)];
+    }
+
+    /// <summary>Without sentinels all members count. Of two halves, the one with the first member has most.</summary>
+    private static bool HasMostSentinels(IReadOnlyList<MemberView> members)
+    {
+        var counted = members.Any(member => member.IsSentinel) ? [.. members.Where(member => member.IsSentinel)] : members;
+        var twiceHere = 2 * counted.Count(member => member.IsReached);
+        return twiceHere > counted.Count || (twiceHere == counted.Count && counted is [{ IsReached: true }, ..]);
+    }
+}
+
+/// <summary>What gossip says of one member.</summary>
+/// <param name="Address">Its address.</param>
+/// <param name="IsSentinel">Whether it has the sentinel role.</param>
+/// <param name="IsUnreachable">Whether at least one member misses its heartbeats.</param>
+/// <param name="IsReached">Whether some node on this side exchanges gossip with it all the same.</param>
+internal sealed record MemberView(string Address, bool IsSentinel, bool IsUnreachable, bool IsReached);

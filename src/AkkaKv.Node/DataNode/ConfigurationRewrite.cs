@@ -1,0 +1,95 @@
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+using AkkaKv.Settings.RedisConf;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// CONFIG REWRITE: what has changed since the start is kept for the next one, in a file of the node's own; or, where it was started with a redis.conf, in that.
+/// </summary>
+internal sealed class ConfigurationRewrite
+{
+    private const string Users = "akkakv.gateway.users";
+
+    private readonly IDisk _disk;
+    private readonly NodeSettings _settings;
+    private readonly CommandEngine _engine;
+    private readonly RewrittenSettings _file;
+    private readonly Dictionary<string, string> _atStart;
+    private readonly string _usersAtStart;
+
+    /// <summary>Takes note of what is in force at the start.</summary>
+    public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine)
+    {
+        (_disk, _settings, _engine) = (disk, settings, engine);
+        _file = new RewrittenSettings(disk, settings.StateDirectory);
+        _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
+        _usersAtStart = engine.Definitions.GetUserLines();
+    }
+
+    /// <summary>Writes the file. Returns an error's text, or null.</summary>
+    public string? Rewrite() => _settings.ConfigFile switch
+    {
+        null => RewriteSettings(),
+        "" => "ERR The server is running without a config file",
+        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines())))),
+    };
+
+    private static string? Write(Action write)
+    {
+        try
+        {
+            write();
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"ERR Rewriting config file: {DurableFiles.Reason(e)}";
+        }
+    }
+
+    private string? RewriteSettings()
+    {
+        var changed = Kept()
+            .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasKept(parameter))
+            .SelectMany(parameter => RedisParameters.ToSettings(parameter.Name, parameter.Show(_engine.Settings)))
+            .Select(setting => (setting.Path, Text: (string?)setting.Text))
+            .Concat(ChangedUsers())
+            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.MarkOfDeclared(setting.Path)))
+            .ToList();
+        if (changed.Find(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal) && setting.Path.Count(c => c == '.') > 4) is not null)
+            return "ERR Rewriting config file: a user's name has a dot in it; such users can only be kept in a file of users";
+        return Write(() => _file.Write(changed));
+    }
+
+    /// <summary>
+    /// What can change at run time. Whom a node follows is the sentinels' knowledge in a cluster, and its own otherwise.
+    /// </summary>
+    private IEnumerable<ConfigParameter> Kept() =>
+        ConfigTable.All.Where(parameter => parameter.Name == "replicaof" ? !_settings.Cluster.Enabled : parameter is { IsFixed: false, HasEffect: true });
+
+    private bool WasKept(ConfigParameter parameter) =>
+        RedisParameters.ToSettings(parameter.Name, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
+
+    /// <summary>All users once one of them has changed; those that are gone without a text. A file of users is kept by ACL SAVE.</summary>
+    private IEnumerable<(string Path, string? Text)> ChangedUsers()
+    {
+        var lines = _engine.Definitions.GetUserLines();
+        var wereKept = _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
+        if (_settings.Gateway.AclFile.Length > 0 || (lines == _usersAtStart && !wereKept))
+            return [];
+        var users = lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => line.Split(' ', 3))
+            .ToDictionary(words => $"{Users}.{Text(words[1])}.rules", words => (string?)Text(words[2]));
+        foreach (var path in _settings.DeclaredPaths(Users))
+            users.TryAdd(path, null);
+        return users.Select(user => (user.Key, user.Value));
+    }
+
+    /// <summary>Lines of users have a character for each byte.</summary>
+    private static string Text(string bytes) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(bytes));
+}

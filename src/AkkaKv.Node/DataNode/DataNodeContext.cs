@@ -1,0 +1,36 @@
+using AkkaKv.Network;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>What the parts of one data node share.</summary>
+/// <param name="Settings">The settings that the node was started with.</param>
+/// <param name="Machine">Its machine.</param>
+/// <param name="Log">The keyspace's log.</param>
+/// <param name="Traffic">Counts the bytes on the node's sockets.</param>
+/// <param name="Shell">The actor that runs it.</param>
+internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, ILog Log, TrafficCounters Traffic, IDataNodeShell Shell)
+{
+    /// <summary>The time for timeouts.</summary>
+    public long MonotonicMs => Machine.Clock.MonotonicMs;
+
+    /// <summary>The name of the node's shard, by which the sentinels know its master.</summary>
+    public string ShardName => Settings.Replication.MasterName;
+
+    /// <summary>Runs an action in a turn of its own after a delay, which may be 0.</summary>
+    public void Later(long delayMs, Action action)
+    {
+        var keyspace = Shell.Keyspace;
+        if (delayMs == 0)
+            Machine.Workers.Run(Post);
+        else
+            Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(delayMs), Post);
+
+        void Post() => keyspace.Post(new Due(action));
+    }
+
+    private sealed record Due(Action Action) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn) => Action();
+    }
+}

@@ -1,0 +1,201 @@
+using AkkaKv.Commands;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its writes to the replicas and the
+/// append-only file, and by sending the replies that need not wait for them.
+/// </summary>
+internal sealed class DataNodeCore : IDisposable
+{
+    private readonly DataNodeContext _context;
+    private readonly DataNodeParts _parts;
+    private readonly Fence? _fence;
+    private readonly CommandEngine _engine;
+    private readonly KeyspaceTurn _turn;
+    private readonly ReplicationController _replication;
+    private readonly NodeAof _aof;
+
+    /// <summary>Creates a node with an empty keyspace.</summary>
+    public DataNodeCore(DataNodeContext context, DataNodeSetup setup)
+    {
+        (_context, _fence) = (context, setup.Fence);
+        _parts = new DataNodeParts(context, setup);
+        (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
+        var keyspace = context.Shell.Keyspace;
+        if (_fence is not null)
+            _fence.RightChanged += () => keyspace.Post(LookAtFence.Instance);
+    }
+
+    /// <summary>Begins to load the node's files. Clients are answered LOADING until that is done.</summary>
+    public void Start()
+    {
+        _replication.Start();
+        _parts.Settings.Start();
+
+        // In a cluster it is not known yet which keys belong to an import.
+        _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null);
+        _parts.Role.ShowLoading();
+        _parts.Settings.StartCron();
+    }
+
+    /// <summary>Calls back when the data are loaded, with null, or with the reason why they cannot be.</summary>
+    public void AwaitData(Action<Exception?> loaded) => _parts.Startup.Await(loaded);
+
+    /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>
+    /// <remarks>A defect must not cost all data, as a restart of the actor would. It is logged, the client that met it is disconnected, and the node goes on.</remarks>
+    public bool Receive(object message)
+    {
+        var isKnown = true;
+        try
+        {
+            _aof.BeginTurn();
+            _turn.Begin();
+            _replication.BeginTurn();
+            _parts.Streams.NowMs = _turn.NowMs;
+            isKnown = Perform(message);
+            _engine.Housekeeping.EndTurn(_turn.NowMs);
+        }
+        catch (Exception e)
+        {
+            ReportDefect(e, message);
+        }
+
+        try
+        {
+            _replication.EndTurn(_turn.NowMs);
+            if (_replication.Quorum.IsOn)
+                _aof.Commits.Look();
+            _aof.EndTurn(_replication.Offset);
+            _replication.SetKept(_aof.Kept);
+            _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);
+            _turn.End();
+        }
+        catch (Exception e)
+        {
+            ReportDefect(e, message);
+        }
+
+        return isKnown;
+    }
+
+    /// <summary>Closes the files and frees the data.</summary>
+    public void Dispose() => _parts.Dispose();
+
+    private bool Perform(object message)
+    {
+        switch (message)
+        {
+            case ClientConnection { IsReplica: false } when _parts.Stop.IsStopped:
+                // A write would reach no disk any more. Replicas go on confirming what they have.
+                break;
+            case IKeyspaceWork work:
+                work.Execute(_turn);
+                break;
+            case KeyspaceCron:
+                Cron();
+                break;
+            case ContinueWork:
+                _engine.Housekeeping.ContinueWork(_turn.NowMs);
+                break;
+            case LookAtFence:
+                // Every turn begins with that.
+                break;
+            case MasterHeard heard:
+                _parts.Role.OnMasterHeard(heard);
+                break;
+            case QuorumNodesTold told:
+                _parts.Role.OnQuorumNodes(told);
+                break;
+            case ClusterView view:
+                OnShards(view);
+                break;
+            case MessagePublished published:
+                _parts.Publishing.Receive(published);
+                break;
+            case ShareAsked asked:
+                _parts.Mover?.GiveAway(asked.Share, asked.Version);
+                break;
+            case GiveUpPlace request:
+                _context.Shell.Sender.Post(new PlaceGivenUp(TryGiveUpPlace(request)));
+                break;
+            case HasSuccessor:
+                _context.Shell.Sender.Post(!_parts.Stop.IsStopped && _replication.HasSuccessor);
+                break;
+            case PrepareStop request:
+                _parts.Stop.Prepare(request, _context.Shell.Sender);
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    private void Cron()
+    {
+        if (_parts.Stop.IsStopped)
+        {
+            // The data stay as they were saved: nothing expires any more.
+            _replication.Cron();
+        }
+        else
+        {
+            _engine.Housekeeping.Cron(_turn.NowMs);
+            _turn.Lagging.Cron(_turn);
+            _replication.Cron();
+            _parts.Mover?.Cron();
+            _parts.Gathering?.Cron(_turn.NowMs);
+            _aof.Cron(_turn.NowMs);
+            _parts.Persistence.Cron();
+        }
+
+        _parts.Role.Cron();
+        _parts.Status.Report();
+    }
+
+    private void OnShards(ClusterView view)
+    {
+        var isNewMap = view.Map is { } map && map.Version > (_engine.Cluster?.View.Map?.Version ?? 0);
+        if (isNewMap && _fence is not null)
+        {
+            // The fence must know the map before requests that have waited for it go on.
+            _fence.SlotMapKnown = view.Map!.Version;
+            _context.Shell.Keyspace.Post(LookAtFence.Instance);
+        }
+
+        _engine.Slots.Learn(view, _engine.Server.TimestampNanoseconds / 1_000_000, _turn.NowMs);
+        _parts.Mover?.ShardsChanged(isNewMap);
+    }
+
+    private bool TryGiveUpPlace(GiveUpPlace request)
+    {
+        // A replica that does not count in its shard's quorum has nothing that others lack.
+        var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
+        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus);
+    }
+
+    private void ReportDefect(Exception defect, object message)
+    {
+        if (message is ClientConnection client)
+        {
+            _context.Log.Error(defect, "A request failed inside the server; its client is disconnected");
+            client.Close();
+        }
+        else
+        {
+            _context.Log.Error(defect, "A defect inside the server, at {0}; the data stay", message.GetType().Name);
+        }
+    }
+
+    private sealed class LookAtFence
+    {
+        public static readonly LookAtFence Instance = new();
+    }
+}

@@ -1,0 +1,123 @@
+using AkkaKv.Commands;
+using AkkaKv.Keyspace;
+using AkkaKv.Node.Moves;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Builds the parts of a data node and connects them.</summary>
+/// <remarks>
+/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach what is built after them through this object, never in
+/// their constructors.
+/// </remarks>
+internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
+{
+    private readonly IDisk _disk;
+
+    /// <summary>Builds them, without touching the data files or the network.</summary>
+    public DataNodeParts(DataNodeContext context, DataNodeSetup setup)
+    {
+        var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
+        _disk = machine.Disk;
+
+        var store = new Store(settings.Keyspace.Databases, settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64())
+        {
+            FreesElsewhere = memory => machine.Workers.Run(memory.Dispose),
+        };
+        var saving = new SavingContext(this, machine, context.Shell.Keyspace, log);
+        Replication = new ReplicationController(settings, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
+        Persistence = new NodePersistence(saving, settings.Persistence, settings.StateDirectory);
+        Aof = new NodeAof(saving, settings.Persistence, settings.StateDirectory, new CommitGate(machine.Clock, Replication.Quorum));
+        Streams = new WriteStreams(Replication, Aof);
+        var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, this);
+
+        Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64());
+        if (settings.HasShards)
+        {
+            var cluster = Engine.Cluster = StartingCluster.Of(settings, machine.Clock.UnixMs());
+            Mover = new SlotMover(new MoveHost(context, Engine, Replication, Streams));
+            Gathering = new GatheringTalk(machine, cluster, context.Shell.Keyspace, log)
+            {
+                Tls = () => Replication.OutgoingTls,
+                Credentials = () => Replication.Credentials,
+                Begin = context.Shell.Join,
+            };
+        }
+
+        Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);
+        Startup = new StartupLoad(saving, Persistence, Aof, settings, Replication, OnLoaded);
+        Role = new RoleChanges(context, Replication, Startup, server);
+        Status = new StatusReports(context, Engine, Replication);
+        Publishing = new ClusterPublishing(context, Engine);
+        Settings = new SettingChanges(context, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
+        Stop = new DataNodeStop(context, Engine, Replication, Persistence, Aof, Startup);
+    }
+
+    public CommandEngine Engine { get; }
+
+    public ReplicationController Replication { get; }
+
+    public NodePersistence Persistence { get; }
+
+    public NodeAof Aof { get; }
+
+    public WriteStreams Streams { get; }
+
+    /// <summary>Null in a node without shards.</summary>
+    public SlotMover? Mover { get; }
+
+    /// <summary>Null in a node without shards.</summary>
+    public GatheringTalk? Gathering { get; }
+
+    public KeyspaceTurn Turn { get; }
+
+    public StartupLoad Startup { get; }
+
+    public RoleChanges Role { get; }
+
+    public StatusReports Status { get; }
+
+    public ClusterPublishing Publishing { get; }
+
+    public SettingChanges Settings { get; }
+
+    public DataNodeStop Stop { get; }
+
+    bool ISavingHost.AwaitsFsync => Replication.AwaitsFsync || Engine.Events.AwaitsFsync;
+
+    bool ISavingHost.HasQuorum => Replication.Quorum.IsOn;
+
+    bool IReplicationListener.OwesAnswers => Aof.Commits.OwesAnswers();
+
+    AofPlace? ISavingHost.GetPlace() => Replication.GetPlace();
+
+    RdbReplicationFacts? ISavingHost.GetHistory() => Replication.GetHistory();
+
+    void IReplicationListener.StatusChanged() => Status.Report();
+
+    void IReplicationListener.PromotedFrom(string host, int port) => Role.Promoted(host, port);
+
+    void IReplicationListener.LeadershipEnded() => Aof.Commits.GiveUpQuorum();
+
+    string? IReplicationListener.KeepAside(string reason) => OverwrittenData.Keep(_disk, Persistence, Aof, reason);
+
+    void IReplicationListener.DataAdopted() => Aof.DataReplaced();
+
+    /// <summary>Closes the files and frees the data.</summary>
+    public void Dispose()
+    {
+        Startup.Abandon();
+        Aof.Dispose();
+        Engine.Dispose();
+        Engine.Store.Dispose();
+    }
+
+    private CommandEngine GetEngine() => Engine;
+
+    private void OnLoaded() => Role.OnLoaded();
+}

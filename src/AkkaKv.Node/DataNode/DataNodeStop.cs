@@ -1,0 +1,128 @@
+using System.Globalization;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving;
+using AkkaKv.Node.Saving.Aof;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>The stop of a data node: it finishes what must not be interrupted, ends the stream to its replicas, saves its data, and waits until the replicas have everything.</summary>
+internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine, ReplicationController replication, NodePersistence persistence, NodeAof aof, StartupLoad startup)
+{
+    private const long HandoverMaxMs = 2_000;
+    private const long PollMs = 5;
+
+    private long? _handoverDeadline;
+    private long? _replicasDeadline;
+
+    /// <summary>Whether the data were saved for the last time, so that they must not change any more.</summary>
+    public bool IsStopped { get; private set; }
+
+    /// <summary>SHUTDOWN. Returns an error's text, or null if the node ends; <see cref="Prepare"/> then follows.</summary>
+    public string? Shutdown(ShutdownOptions options)
+    {
+        if (options.Abort)
+            return "ERR No shutdown in progress.";
+        replication.EndStream();
+        if ((aof.FlushAtEnd() is not null && !options.Force) || (persistence.SaveAtEnd(options.Save) is not null && !options.Force))
+        {
+            replication.GoOn();
+            return "ERR Errors trying to SHUTDOWN. Check logs.";
+        }
+
+        if (options.Now)
+            _replicasDeadline = 0;
+        IsStopped = true;
+        context.Shell.EndNode();
+        return null;
+    }
+
+    /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="StopAnswer"/> to the asker.</summary>
+    public void Prepare(PrepareStop request, IMailbox asker)
+    {
+        if (MustWait(request))
+            context.Later(PollMs, () => Prepare(request, asker));
+        else
+            AnswerAfterReplicas(new StopAnswer(Stop(request)), asker);
+    }
+
+    private bool MustWait(PrepareStop request)
+    {
+        // The successor has yet to hear that it is one, or to answer the last clients.
+        if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
+            return true;
+
+        // The loader must be done with the directory before the next node uses it.
+        if (startup.Facts is not null)
+        {
+            startup.Abandon();
+            return true;
+        }
+
+        // Until the append-only file begins with all data, the next start would find older ones.
+        return !request.IsForGood && aof.IsWritingBase;
+    }
+
+    /// <summary>Returns why data are lost if the process ends now, or null.</summary>
+    private string? Stop(PrepareStop request)
+    {
+        var signal = request.IsForGood ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);
+        var isForGood = signal is not { Force: false };
+
+        // A second request means that the operator does not want to wait.
+        if (signal is { Now: true } || (request.IsForGood && _replicasDeadline is not null))
+            _replicasDeadline = 0;
+        replication.EndStream();
+        var unsaved = IsStopped ? null : Save(signal?.Save, isForGood);
+        if (unsaved is not null && signal is { Force: true })
+        {
+            context.Log.Warning("The node ends as it was told to, though {0}", unsaved);
+            unsaved = null;
+        }
+
+        if (unsaved is null)
+            replication.Ended();
+        if (unsaved is null || isForGood)
+        {
+            IsStopped = true;
+            replication.GiveLeaseBack();
+        }
+        else
+        {
+            _replicasDeadline = null;
+            replication.GoOn();
+        }
+
+        return unsaved;
+    }
+
+    private string? Save(bool? savesSnapshot, bool isForGood)
+    {
+        string? unsaved = null;
+        if (aof.FlushAtEnd() is { } fileError)
+            unsaved = $"the append-only file does not have everything: {fileError}";
+        if ((unsaved is null || isForGood) && persistence.SaveAtEnd(savesSnapshot) is { } error)
+            unsaved = $"the data cannot be saved: {error}";
+        return unsaved;
+    }
+
+    /// <summary>As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.</summary>
+    private void AnswerAfterReplicas(StopAnswer answer, IMailbox asker)
+    {
+        if (IsStopped && replication.LeavesBehind)
+        {
+            _replicasDeadline ??= context.MonotonicMs + (1000 * long.Parse(engine.Settings.Held["shutdown-timeout"], CultureInfo.InvariantCulture));
+            if (context.MonotonicMs < _replicasDeadline)
+            {
+                context.Later(PollMs, () => AnswerAfterReplicas(answer, asker));
+                return;
+            }
+
+            context.Log.Warning("The node ends before all of its replicas have everything");
+        }
+
+        asker.Post(answer);
+    }
+}

@@ -1,0 +1,35 @@
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>What a data node needs of the actor that runs it. Used on the keyspace's turn; the mailboxes are safe from any thread.</summary>
+internal interface IDataNodeShell
+{
+    /// <summary>The data node's own mailbox.</summary>
+    IMailbox Keyspace { get; }
+
+    /// <summary>Passes messages on to the sentinels and to other nodes.</summary>
+    IMailbox Announcer { get; }
+
+    /// <summary>Changes the shard that this node belongs to.</summary>
+    IMailbox Placement { get; }
+
+    /// <summary>The sender of the present message.</summary>
+    IMailbox Sender { get; }
+
+    /// <summary>Starts the actors of replication.</summary>
+    IReplicationActors ReplicationActors { get; }
+
+    /// <summary>Posts <see cref="KeyspaceCron"/> at this interval from now on.</summary>
+    void SetCronInterval(TimeSpan interval);
+
+    /// <summary>Sets the level of the whole node's log.</summary>
+    void SetLogLevel(LogThreshold level);
+
+    /// <summary>Ends the node, after SHUTDOWN has saved its data.</summary>
+    void EndNode();
+
+    /// <summary>Restarts the node as a member of a cluster that was put together by hand.</summary>
+    void Join(ClusterMembership membership);
+}

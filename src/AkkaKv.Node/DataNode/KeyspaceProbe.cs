@@ -1,0 +1,34 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Finds out for how long the keyspace lets a message wait: what clients feel of a long command, or of many that wait for each other. Asked and read on one thread, answered on the keyspace's turn.</summary>
+internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
+{
+    private long _askedAt;
+    private volatile bool _isWaiting;
+
+    /// <summary>The node's run id; empty until the first answer.</summary>
+    public string RunId { get; private set; } = "";
+
+    /// <summary>How long the present question has waited, milliseconds; 0 when it was answered, and then the next one is asked.</summary>
+    public long Look(long now)
+    {
+        if (_isWaiting)
+            return now - _askedAt;
+        _askedAt = now;
+        _isWaiting = true;
+
+        // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile.
+        workers.Run(this);
+        return 0;
+    }
+
+    void IKeyspaceWork.Execute(KeyspaceTurn turn)
+    {
+        RunId = turn.Engine.Server.Facts.RunId;
+        _isWaiting = false;
+    }
+
+    void IThreadPoolWorkItem.Execute() => keyspace.Post(this);
+}

@@ -1,0 +1,79 @@
+using AkkaKv.Commands;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>What the keyspace actor lends to the work it executes; to be used only while that work runs.</summary>
+internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence, Machine machine)
+{
+    private readonly List<ClientConnection> _withOutput = [];
+    private readonly IClock _clock = machine.Clock;
+    private readonly TurnClock _duration = new(engine, machine.Clock, machine.Process);
+    private ClockComparison _comparison;
+    private long _changesAtBegin;
+    private long _placeAtBegin;
+
+    /// <summary>The engine over the node's data.</summary>
+    public CommandEngine Engine { get; } = engine;
+
+    /// <summary>Holds replies back until the disk has what they say.</summary>
+    public CommitGate Commits { get; } = commits;
+
+    /// <summary>How much output clients may let pile up.</summary>
+    public OutputLimits Limits { get; } = new(engine.Settings);
+
+    /// <summary>Clients that are close to being disconnected for it.</summary>
+    public LaggingClients Lagging { get; } = new();
+
+    /// <summary>The time of the turn, Unix milliseconds.</summary>
+    public long NowMs { get; private set; }
+
+    /// <summary>A turn begins.</summary>
+    public void Begin()
+    {
+        _duration.Begin();
+        NowMs = _clock.UnixMs();
+        if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
+            Engine.Housekeeping.ClockWasSet(change);
+        _changesAtBegin = Engine.Propagation.Changes;
+        _placeAtBegin = Commits.Place;
+    }
+
+    /// <summary>
+    /// Whether clients may be told of what this turn has changed. Not if the lease ended meanwhile, because a command took its time or the process stood still: then another master may have written already, and
+    /// what was written here will be lost. With a quorum <see cref="Commits"/> knows more, and lets the answer wait for the next lease.
+    /// </summary>
+    public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
+
+    /// <summary>The same for what an earlier turn has changed.</summary>
+    public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
+
+    /// <summary>The connection's session got output that none of its own requests caused: it is sent when the turn ends.</summary>
+    public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
+
+    /// <summary>The turn ends: what was written for other connections leaves, one send for each.</summary>
+    public void End()
+    {
+        if (_withOutput.Count > 0)
+            SendOutputs();
+        _duration.End();
+    }
+
+    private void SendOutputs()
+    {
+        // Who waited for a pop is answered by another client's turn, and loses the element if its removal is lost.
+        var isAfterWrite = Commits.HasWrittenSince(_placeAtBegin);
+        foreach (var connection in _withOutput)
+        {
+            if (MayAnswer())
+                connection.SendOutput(isAfterWrite, isAboutData: true);
+            else
+                connection.Close();
+        }
+
+        _withOutput.Clear();
+    }
+}

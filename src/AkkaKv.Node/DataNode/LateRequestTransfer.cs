@@ -1,0 +1,35 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Forwards one request that came too late for this node to the current master; see <see cref="LateRequests"/>.</summary>
+internal static class LateRequestTransfer
+{
+    /// <summary>The successor may have to wait for its lease first.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Begins; <paramref name="keyspace"/> is told of the answer.</summary>
+    public static void Begin(Machine machine, LateRequest late, UpstreamSettings master, (string User, string Password) credentials, TlsContext? tls, IMailbox keyspace)
+    {
+        var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.Preliminaries + 1, Timeout)
+        {
+            Preamble = [.. RespRequest.Login(credentials), .. late.Introduction],
+        };
+        var call = RespCall.Start(
+            machine.Network,
+            machine.Workers,
+            request,
+            outcome => keyspace.Post(new LateRequestAnswered(late, outcome.Stage == CallStage.Answered ? outcome.Replies[^1] : [], outcome.WasSent)));
+        late.Unwanted.Register(call.Cancel);
+    }
+}
+
+/// <summary>The current master has answered a late request. The reply is empty if none came.</summary>
+internal sealed record LateRequestAnswered(LateRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
+{
+    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
+}

@@ -1,0 +1,48 @@
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Commands.Migrations;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Outbound;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>MIGRATE's call to the target: sends the keys, reads the replies and tells the keyspace the result. Each step may take as long as the client said; only that client waits.</summary>
+internal static class MigrationTransfer
+{
+    /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
+    private const int ReplyLengthMax = 4096;
+
+    /// <summary>Begins; <paramref name="keyspace"/> is told of the end.</summary>
+    public static void Begin(Machine machine, Migration migration, TrafficCounters traffic, IMailbox keyspace, TlsContext? tls)
+    {
+        var target = migration.Target;
+        var timeout = TimeSpan.FromMilliseconds(Math.Min(target.TimeoutMs, int.MaxValue));
+        var request = new RespRequest(new ConnectRequest(target.Host, target.Port, tls) { Timeout = timeout }, migration.Request, migration.ReplyCount, timeout)
+        {
+            TimeoutKind = TimeoutKind.Silence,
+            LineLengthMax = ReplyLengthMax,
+            Traffic = traffic,
+        };
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => keyspace.Post(new MigrationEnded(migration, ResultOf(outcome))));
+    }
+
+    private static MigrationResult ResultOf(RespOutcome outcome) => outcome switch
+    {
+        { Stage: CallStage.Answered } => new(Lines(outcome), MigrationFailure.None),
+        { Stage: CallStage.Receiving } => new(Lines(outcome), MigrationFailure.Reading),
+
+        // Redis notices a refused connection only when it writes.
+        { Stage: CallStage.Sending } or { Error: SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.ConnectionReset or SocketError.AddressNotAvailable } } =>
+            new([], MigrationFailure.Writing),
+        _ => new([], MigrationFailure.Connecting),
+    };
+
+    private static string[] Lines(RespOutcome outcome) => [.. outcome.Replies.Select(line => Encoding.Latin1.GetString(line).TrimEnd('\r', '\n'))];
+}
+
+/// <summary>A migration is over.</summary>
+internal sealed record MigrationEnded(Migration Migration, MigrationResult Result) : IKeyspaceWork
+{
+    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndMigration(Migration, Result, turn.NowMs);
+}

@@ -1,0 +1,43 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>What INFO shows about a data node's process and sockets.</summary>
+internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, TrafficCounters traffic)
+{
+    /// <summary>The engine asks ten times a second, and measuring costs system calls.</summary>
+    private const long UsageAgeMaxMs = 1_000;
+
+    private ProcessUsage _usage;
+    private long _usageDueAt = long.MinValue;
+
+    /// <summary>What does not change while the node runs.</summary>
+    public ServerFacts Facts { get; } = new()
+    {
+        RunId = machine.Random.NextHex(40),
+        ProcessId = machine.Process.Identity.Id,
+        Port = settings.Gateway.ReachablePort,
+        ConfigurationFile = settings.ConfigFile ?? "",
+        StartedAtMs = machine.Clock.UnixMs(),
+        OperatingSystem = machine.Process.Identity.OperatingSystem,
+        Executable = machine.Process.Identity.Executable,
+        SystemMemory = machine.Process.Identity.MachineMemoryBytes,
+        BuildId = typeof(ProcessStatistics).Module.ModuleVersionId.ToString("n")[..16],
+        MultiplexingApi = OperatingSystem.IsLinux() ? "epoll" : "socket-async-event-args",
+        ProductVersion = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "",
+    };
+
+    /// <summary>What the process and its sockets have used so far.</summary>
+    public ProcessCounters GetCounters()
+    {
+        var now = machine.Clock.MonotonicMs;
+        if (now >= _usageDueAt)
+            (_usage, _usageDueAt) = (machine.Process.MeasureUsage(), now + UsageAgeMaxMs);
+        var (collections, pauses) = machine.Process.Collections;
+        return new ProcessCounters(
+            traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds, collections, pauses, traffic.Receives, traffic.Sends);
+    }
+}

@@ -1,0 +1,79 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Carries out what the sentinels say about this node's role (<see cref="RoleAgreement"/> decides), and keeps clients out until the node has both its data and its role.</summary>
+internal sealed class RoleChanges(DataNodeContext context, ReplicationController replication, StartupLoad startup, ServerControl server)
+{
+    private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
+    private readonly RoleAgreement _agreement = new(
+        context.ShardName,
+        startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null && context.Settings.Replication.RoleWait > TimeSpan.Zero,
+        context.MonotonicMs + (long)context.Settings.Replication.RoleWait.TotalMilliseconds);
+
+    /// <inheritdoc cref="RoleAgreement.Promoted"/>
+    public void Promoted(string host, int port) => _agreement.Promoted(host, port);
+
+    /// <summary>Clients are answered LOADING while the data are loaded, and while the master is not known.</summary>
+    public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending ? new LoadingFacts(_createdAtMs, 0, 0) : null);
+
+    /// <summary>The load at the start has ended.</summary>
+    public void OnLoaded()
+    {
+        if (!_agreement.IsPending)
+            replication.ConfirmMaster();
+        ShowLoading();
+    }
+
+    /// <summary>To be called several times a second.</summary>
+    public void Cron()
+    {
+        if (_agreement.GiveUpWaiting(context.MonotonicMs))
+        {
+            context.Log.Warning("No sentinel has said who is master: this node serves as the master that its configuration makes it");
+            replication.ConfirmMaster();
+        }
+
+        ShowLoading();
+    }
+
+    /// <summary>A sentinel has named the master.</summary>
+    public void OnMasterHeard(MasterHeard heard)
+    {
+        // The node is told again when its data are there.
+        if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
+            return;
+        var change = heard.Change;
+        var verdict = _agreement.Hear(change, heard.IsSelf, replication.IsReplica);
+        if (verdict != RoleVerdict.Stay)
+            ShowLoading();
+        switch (verdict)
+        {
+            case RoleVerdict.ServeAsMaster:
+                replication.ConfirmMaster();
+                context.Log.Info("The sentinels confirm this node as the master, epoch {0}", change.ConfigEpoch);
+                break;
+            case RoleVerdict.TakeRole:
+                context.Log.Info("The sentinels name this node as the master, epoch {0}: it was made one since its configuration was written", change.ConfigEpoch);
+                replication.ReplicaOf(null, 0);
+                break;
+            case RoleVerdict.Follow:
+                context.Log.Info("The sentinels name {0} as the master, epoch {1}: this node follows it", new HostPort(change.Host, change.Port), change.ConfigEpoch);
+                replication.ReplicaOf(change.Host, change.Port);
+                break;
+        }
+    }
+
+    /// <summary>The sentinels have chosen the nodes of a shard's quorum. Only that shard's master acts on it.</summary>
+    public void OnQuorumNodes(QuorumNodesTold told)
+    {
+        if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.Declare(told.Nodes) is { } problem)
+            context.Log.Warning("The sentinels want other nodes to count in the quorum, {0}: {1}", told.Nodes, problem);
+    }
+}

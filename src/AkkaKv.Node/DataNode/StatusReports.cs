@@ -1,0 +1,56 @@
+using AkkaKv.Commands;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Peers;
+using AkkaKv.Node.ReplicaLinks;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Reports the node's status to the sentinels: at each change, the offset included, so that they choose a master by live offsets; and again now and then, because messages may be lost.</summary>
+internal sealed class StatusReports(DataNodeContext context, CommandEngine engine, ReplicationController replication)
+{
+    private DataNodeStatus? _reported;
+    private long _reportedAt;
+    private bool _wasFailingOver;
+
+    /// <summary><c>cluster-node-timeout</c>, if an operator has set it; else 0.</summary>
+    public long NodeTimeoutMs { get; set; }
+
+    /// <summary>Sends a report if one is due.</summary>
+    public void Report()
+    {
+        if (!context.Settings.Cluster.Enabled)
+            return;
+
+        // Routers keep new requests for the successor. If a sentinel has asked for the failover, they know already.
+        if (replication.IsFailingOver && !_wasFailingOver)
+            context.Shell.Announcer.Post(new MasterLeaves(context.ShardName));
+        _wasFailingOver = replication.IsFailingOver;
+
+        var (status, now) = (ReadStatus(), context.MonotonicMs);
+        if (status == _reported && now - _reportedAt < NodeAnnouncer.RepeatInterval.TotalMilliseconds)
+            return;
+        (_reported, _reportedAt) = (status, now);
+        context.Shell.Announcer.Post(status);
+    }
+
+    private DataNodeStatus ReadStatus()
+    {
+        var facts = replication.GetFacts();
+        return new DataNodeStatus(
+            context.Settings.Gateway.ReachableHost,
+            context.Settings.Gateway.ReachablePort,
+            engine.Server.Facts.RunId,
+            IsMaster: facts.Master is null,
+            facts.Master?.Host ?? "",
+            facts.Master?.Port ?? 0,
+            LinkUp: replication.IsMasterLinkUp,
+            facts.Offset,
+            engine.Settings.PromotionPriority(engine.Cluster is not null))
+        {
+            MayDiffer = replication.MayDiffer,
+            Quorum = replication.Quorum.Report?.ToString() ?? "",
+            Hostname = engine.Settings.Held["cluster-announce-hostname"],
+            NodeTimeoutMs = NodeTimeoutMs,
+        };
+    }
+}

@@ -1,0 +1,35 @@
+using AkkaKv.Commands;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// Measures the turns of the keyspace, during which all clients wait: INFO's <c>turn_max_usec</c>. While <c>latency-monitor-threshold</c> is set it also measures the processor time of each, which
+/// costs a system call; a turn that took long and used little was held up by the machine.
+/// </summary>
+internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess process)
+{
+    private long _begunAt;
+    private long _processorTime;
+
+    /// <summary>A turn begins.</summary>
+    public void Begin()
+    {
+        _processorTime = engine.Settings.LatencyMonitorThresholdMs > 0 ? process.ThreadProcessorNanoseconds : 0;
+        _begunAt = clock.Nanoseconds;
+    }
+
+    /// <summary>It ends, on the thread on which it began.</summary>
+    public void End()
+    {
+        var statistics = engine.Statistics;
+        var elapsed = clock.Since(_begunAt);
+        if (elapsed > statistics.LongestTurn)
+            statistics.LongestTurn = elapsed;
+        if (_processorTime == 0)
+            return;
+        var used = TimeSpan.FromTicks((process.ThreadProcessorNanoseconds - _processorTime) / TimeSpan.NanosecondsPerTick);
+        if (used > statistics.LongestTurnProcessorTime)
+            statistics.LongestTurnProcessorTime = used;
+    }
+}

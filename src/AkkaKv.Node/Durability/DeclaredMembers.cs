@@ -1,0 +1,34 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>The members of the quorum that the configuration names. The master moves the actual members towards them step by step.</summary>
+internal sealed class DeclaredMembers(QuorumSettings settings)
+{
+    /// <summary>Their addresses, as <c>host:port</c>.</summary>
+    public IReadOnlyList<string> Names { get; private set; } = [.. settings.Nodes.Select(node => node.ToString())];
+
+    /// <summary>Replaces them. Returns why the new list is refused, or null.</summary>
+    /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
+    public string? Change(string nodes)
+    {
+        var declared = new List<string>();
+        foreach (var word in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (!HostPort.TryParse(word, out var node))
+                return $"'{word}' is not host:port";
+            if (declared.Contains(node.ToString()))
+                return $"{node} is there twice";
+            declared.Add(node.ToString());
+        }
+
+        if (settings.IsOn != declared.Count > 0)
+            return $"a quorum is turned {(settings.IsOn ? "off" : "on")} by akkakv.replication.quorum.nodes and a restart of all data nodes";
+        if (declared.Count < settings.NodesMin && settings.IsOn)
+            return string.Create(CultureInfo.InvariantCulture, $"at least {settings.NodesMin} data nodes must count (akkakv.replication.quorum.min-nodes)");
+        Names = declared;
+        return null;
+    }
+}

@@ -1,0 +1,11 @@
+namespace AkkaKv.Node.Durability;
+
+/// <summary>What <see cref="ShardQuorum"/> needs from its data node. Called on the keyspace's turn.</summary>
+internal interface IQuorumHost
+{
+    /// <summary>Whether any database has a key.</summary>
+    bool HasKeys { get; }
+
+    /// <summary>The node's term as the master ends: replies that wait for a majority will never get it.</summary>
+    void LeadershipEnded();
+}

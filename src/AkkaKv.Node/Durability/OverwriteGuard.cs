@@ -1,0 +1,25 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Before a full resynchronisation replaces this node's data, keeps a copy of them unless the master is proven to contain them. Used on the keyspace's turn.</summary>
+/// <param name="quorum">The node's part in the quorum of its shard.</param>
+/// <param name="history">The node's replication history.</param>
+/// <param name="keepAside">Keeps the copy, for the given reason. Returns what went wrong, or null.</param>
+internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory history, Func<string, string?> keepAside)
+{
+    private (ReplicationId Id, long Offset)? _keptAside;
+
+    /// <summary>Returns why the data must not be replaced, or null.</summary>
+    /// <param name="masterId">The history of the master's snapshot.</param>
+    /// <param name="masterEpoch">The master's epoch.</param>
+    public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
+    {
+        var place = (history.Id, history.Offset);
+        if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys || !OverwriteRules.MayLoseWrites(quorum.Standing, masterEpoch, masterId == history.Id))
+            return null;
+        var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.Standing.Epoch}, offset {history.Offset})");
+        _keptAside = problem is null ? place : null;
+        return problem;
+    }
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Logs why a master cannot serve, and asks the sentinels to replace it if another node could. Used on the keyspace's turn.</summary>
+internal sealed class ReplacementWatch(Fence? fence, ILog log)
+{
+    /// <summary>The time that a sentinel gets to have another node promoted.</summary>
+    private const long MakeRoomEveryMs = 1_000;
+
+    /// <summary>How long a master may be unable to serve before it says why, or asks to be replaced, and the time between repetitions.</summary>
+    private const long TroubleMs = 5_000;
+
+    private long _madeRoomAt;
+    private string? _superior;
+    private long? _troubledSince;
+    private string? _loggedProblem;
+
+    /// <summary>To be called several times a second.</summary>
+    /// <param name="problem">What keeps this master from serving; null: nothing, or the node is a replica.</param>
+    /// <param name="isBlocked">Whether the problem is this node's own disk.</param>
+    /// <param name="nowMs">Monotonic milliseconds.</param>
+    public void LookAtProblem(string? problem, bool isBlocked, long nowMs)
+    {
+        if (problem is null)
+        {
+            (_troubledSince, _loggedProblem) = (null, null);
+            return;
+        }
+
+        if (nowMs - (_troubledSince ??= nowMs) < TroubleMs)
+            return;
+        _troubledSince = nowMs;
+        if (problem != _loggedProblem)
+            log.Warning("This master {0}.{1}", problem, isBlocked ? " It asks the sentinels to promote another node." : "");
+        _loggedProblem = problem;
+        if (isBlocked)
+            fence?.MakeRoom();
+    }
+
+    /// <summary>To be called several times a second: a master that does not lead yet gives way to a member that has more data.</summary>
+    public void LookForSuperior(QuorumLeadership? leadership, long nowMs)
+    {
+        if (leadership is not { IsMarked: false, Superior: { } superior } || nowMs - _madeRoomAt < MakeRoomEveryMs)
+            return;
+        _madeRoomAt = nowMs;
+        if (superior != _superior)
+            log.Warning("{0} has more than this master, which gives its role away", superior);
+        _superior = superior;
+        fence?.MakeRoom();
+    }
+}

@@ -1,0 +1,238 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>
+/// Keeps a data node's <see cref="QuorumStanding"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used on the keyspace's turn, except
+/// <see cref="MayConfirm"/>.
+/// </summary>
+/// <remarks>
+/// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only when the data files have caught up.
+/// While the file claims too much and cannot be replaced, the node confirms nothing.
+/// </remarks>
+/// <param name="standing">What is kept.</param>
+/// <param name="history">The node's replication history.</param>
+/// <param name="file">Where it is kept.</param>
+/// <param name="boot">The id of this start of the machine. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
+/// <param name="text">The words for the log.</param>
+/// <param name="log">The log.</param>
+internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistory history, QuorumFile file, string boot, StandingText text, ILog log)
+{
+    private const long RetryEveryMs = 1_000;
+    private const int EarlierMax = 8;
+
+    /// <summary>Longer than a restart or a reboot takes.</summary>
+    private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
+
+    private readonly QuorumMemory? _memory = file.Read();
+    private readonly List<MarkedStanding> _earlier = [];
+    private LoadedFiles _files;
+    private MarkedStanding? _current;
+    private ReplicationId _currentId;
+
+    /// <summary>When the append-only file reaches this offset, it has the current mark and replication id.</summary>
+    private long _settlesAt;
+    private KeptBy _keptBy;
+    private long _keptUntil;
+    private (KeptBy By, long At)? _upgrade;
+    private (long Offset, int StreamDatabase)? _end;
+    private long _retriedAt;
+    private string? _problem;
+    private volatile bool _isBlocked;
+    private volatile bool _hasEnded;
+
+    private enum Change
+    {
+        /// <summary>The file is out of date without it: the node has a newer mark or replication id.</summary>
+        Advances,
+
+        /// <summary>The file claims too much without it.</summary>
+        Weakens,
+
+        /// <summary>The file is true without it.</summary>
+        Strengthens,
+    }
+
+    /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
+    public bool IsBlocked => _isBlocked;
+
+    /// <summary>Whether a replica may confirm the stream. A stopping one still applies it, but its files end where it stopped. Any thread may ask.</summary>
+    public bool MayConfirm => !_isBlocked && !_hasEnded;
+
+    /// <summary>Whether quorum.json was written since this machine started.</summary>
+    public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
+
+    /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
+    public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
+
+    /// <summary>The node has not loaded its data yet, and knows who counts. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
+    public void Begin()
+    {
+        if (_memory is { } memory)
+            standing.Restore(0, memory.Members, isWhole: false);
+    }
+
+    /// <summary>The node has read its files: says what they are worth.</summary>
+    public StartVerdict Examine(LoadedFiles files)
+    {
+        _files = files;
+        return StartVerdict.Of(_memory, files, boot);
+    }
+
+    /// <summary>The data and their history are in place. Revokes what the file said about the last stop.</summary>
+    public void Loaded()
+    {
+        var verdict = Examine(_files);
+        standing.Restore(verdict.Standing?.Epoch ?? 0, verdict.Standing?.Members ?? _memory?.Members ?? [], verdict.Kind == StartKind.Whole);
+        standing.Loaded(history.Offset);
+        if (_files.IsAppendOnly && verdict.KeepsHistory)
+            (_keptBy, _keptUntil) = (_memory!.KeptBy == KeptBy.Disk ? KeptBy.Disk : KeptBy.System, history.Offset);
+
+        var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
+        if (verdict.Kind is StartKind.FirstStart or StartKind.Whole)
+            log.Info("{0}", line);
+        else
+            log.Warning("{0}", line);
+        if (standing.IsWhole && _files.Age >= OldFilesAge)
+            log.Warning("{0}", text.OldFiles(_files.Age));
+        TakeStanding(verdict.KeepsHistory ? verdict.Standing!.MarkedAt : history.Offset);
+        Write(Change.Weakens);
+    }
+
+    /// <summary>To be called before the node confirms anything by these terms.</summary>
+    /// <param name="offset">Up to here the append-only file has the stream; null: there is none.</param>
+    /// <param name="by">What has the writes that the node confirms from now on.</param>
+    public void SetKept(long? offset, KeptBy by)
+    {
+        // A master that waits to hear its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
+        if (_current is null || !history.Buffer.IsActive)
+            return;
+        _keptUntil = offset ?? 0;
+        if (offset >= _settlesAt && !_hasEnded)
+            _earlier.Clear();
+        if (by > _keptBy)
+        {
+            // What was confirmed by the weaker terms must first be as safe as the new ones say.
+            if (_upgrade?.By != by)
+                _upgrade = (by, history.Offset);
+            if (_keptUntil < _upgrade.Value.At)
+                return;
+        }
+
+        _upgrade = null;
+        if (by == _keptBy)
+            return;
+        var change = by < _keptBy ? Change.Weakens : Change.Strengthens;
+        _keptBy = by;
+        Write(change);
+    }
+
+    /// <summary>A mark has just got into the node's history. The append-only file gets it later.</summary>
+    public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
+
+    /// <summary>The history may go on under another id, and what was written about it holds for that one.</summary>
+    public void FollowHistory()
+    {
+        if (_current is { } current && history.Id != _currentId)
+            Advance(current.MarkedAt, settlesAt: history.Offset + 1);
+    }
+
+    /// <summary>A master's data have taken the place of the node's, in memory: the files still have the old ones.</summary>
+    public void DataReplaced()
+    {
+        _earlier.Clear();
+        (_keptBy, _keptUntil, _upgrade, _end) = (KeptBy.Memory, 0, null, null);
+        TakeStanding(history.Offset);
+        Write(Change.Weakens);
+    }
+
+    /// <summary>The node stops, and has saved what it saves.</summary>
+    public void Ended(int streamDatabase)
+    {
+        if (_current is null || _hasEnded)
+            return;
+        _hasEnded = true;
+        _end = (history.Offset, streamDatabase);
+        Write(Change.Strengthens);
+    }
+
+    /// <summary>To be called now and then: repeats a write that has failed.</summary>
+    public void Retry(long nowMs)
+    {
+        if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
+            return;
+        _retriedAt = nowMs;
+        Write(_isBlocked ? Change.Weakens : Change.Strengthens);
+    }
+
+    private void Advance(long markedAt, long settlesAt)
+    {
+        if (_current is not { } former)
+            return;
+        if (_earlier.Count == EarlierMax)
+            _earlier.RemoveAt(0);
+        _earlier.Add(former);
+        _settlesAt = settlesAt;
+        TakeStanding(markedAt);
+        Write(Change.Advances);
+    }
+
+    private void TakeStanding(long markedAt)
+    {
+        _currentId = history.Id;
+        _current = new MarkedStanding(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
+    }
+
+    private void Write(Change change)
+    {
+        var (epoch, members, isWhole, id, markedAt) = _current!;
+        var memory = new QuorumMemory(
+            QuorumMemory.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil, [.. _earlier]);
+
+        // A failover does not wait for an fsync where the file on the disk already claims nothing after a loss of power.
+        var isDurable = change != Change.Advances || _keptBy == KeptBy.Disk || _end is not null || _problem is not null;
+        try
+        {
+            file.Write(memory, isDurable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Failed(DurableFiles.Reason(e), isStillTrue: change == Change.Strengthens && !_isBlocked);
+            return;
+        }
+
+        if (_problem is not null)
+            log.Warning("{0} is written again, and this node confirms writes as usual.", file.FilePath);
+        (_problem, _isBlocked) = (null, false);
+    }
+
+    private void Failed(string reason, bool isStillTrue)
+    {
+        // No file claims nothing. A node with an append-only file keeps it and waits: disks often fill up together, and a shard whose nodes all removed it would not count after a restart.
+        var isBlocked = !isStillTrue && !((_keptBy == KeptBy.Memory || !file.Exists) && TryRemove());
+        if (_problem is null || isBlocked != _isBlocked)
+        {
+            log.Error(
+                "{0} cannot be written: {1}. {2} Free some space, or repair the disk; the node tries again every second.",
+                file.FilePath,
+                reason,
+                isBlocked ? "Until it can, this node confirms no writes, and serves no clients as a master." : "Until it can, this node may not count in the quorum after a restart.");
+        }
+
+        (_problem, _isBlocked) = (reason, isBlocked);
+    }
+
+    private bool TryRemove()
+    {
+        try
+        {
+            file.Remove();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Durability;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Fencing;
+
+/// <summary>Renews a master's lease with the sentinels, and tells the keyspace through the <see cref="Fence"/> until when it may write.</summary>
+internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVoices sentinels, ITurnScheduler turns, Machine machine, ILog log)
+{
+    private readonly SuccessorSearch _successor = new(sentinels, turns);
+    private WriteLease? _lease;
+    private int _term;
+    private bool _isDirect;
+    private long? _firstAwaitedSince;
+    private WriteRight _right = WriteRight.Granted;
+
+    private long Now => machine.Clock.LeaseMs;
+
+    /// <summary>Continues with the lease that the node had before it rejoined the cluster, if it had one.</summary>
+    public void Start()
+    {
+        CheckDirectness();
+        (_term, _lease) = fence.KeptLease;
+        OnRoleChanged();
+        Ask();
+    }
+
+    /// <summary>Leaves the lease for the next keeper.</summary>
+    public void Stop() => fence.KeptLease = (_term, _lease);
+
+    /// <summary>Another sentinel can be asked.</summary>
+    public void OnSentinelFound()
+    {
+        _lease?.AskSoon(Now);
+        Ask();
+    }
+
+    /// <summary>The node has become a master, or has ceased to be one.</summary>
+    public void OnRoleChanged()
+    {
+        var reign = fence.Current;
+        if (reign.Term == _term)
+            return;
+        if (_lease is { } former)
+            sentinels.TellAll(former.Return());
+        _term = reign.Term;
+        _right = WriteRight.Granted;
+        _lease = null;
+        _successor.End();
+        if (!reign.IsMaster)
+            return;
+        _firstAwaitedSince = Now;
+        var gateway = settings.Gateway;
+        _lease = new WriteLease(
+            settings.Replication.MasterName, reign.RunId, reign.Term, new HostPort(gateway.ReachableHost, gateway.ReachablePort), Now, reign.Epoch);
+        Ask();
+    }
+
+    /// <summary>A sentinel has answered.</summary>
+    public void OnGrant(LeaseGrant grant)
+    {
+        if (_lease is not { } lease)
+            return;
+        var due = lease.NextDeadline;
+        lease.OnGrant(grant, Now);
+        Publish(lease);
+
+        // A majority may have to be asked again at once.
+        if (lease.NextDeadline < due)
+            ScheduleNext(lease);
+    }
+
+    /// <summary>Asks the sentinels to record that the shard acknowledges writes by a quorum from now on.</summary>
+    public void Establish()
+    {
+        if (_lease is not { Establishes: false } lease)
+            return;
+        lease.Establishes = true;
+        lease.AskSoon(Now);
+        Ask();
+    }
+
+    /// <inheritdoc cref="SuccessorSearch.MakeRoom"/>
+    public void MakeRoom()
+    {
+        if (_lease is { } lease)
+            _successor.MakeRoom(lease);
+    }
+
+    /// <summary>Asks the sentinels to let a replica take over, and calls back when that has happened or cannot be done.</summary>
+    public void HandOver(Action done) => _successor.Begin(_lease, done);
+
+    private void Ask()
+    {
+        if (_lease is not { } lease)
+            return;
+        lease.IsDirect = _isDirect;
+        if (lease.Ask(Now) is { } request)
+            sentinels.TellAll(request);
+        Publish(lease);
+        ScheduleNext(lease);
+    }
+
+    private void ScheduleNext(WriteLease lease) => turns.SetDeadline(nameof(LeaseKeeper), lease.NextDeadline, Now, Ask);
+
+    private void Publish(WriteLease lease)
+    {
+        var now = Now;
+        var quorum = lease.Epoch > 0 && now < lease.HeldUntil
+            ? new QuorumLease(lease.Epoch, lease.IsEstablishedSomewhere(now), lease.IsEstablished(now))
+            : fence.Quorum;
+        var isNews = quorum != fence.Quorum;
+        fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
+        var right = fence.Look();
+        if (right == WriteRight.Granted && _firstAwaitedSince is { } since)
+        {
+            _firstAwaitedSince = null;
+            log.Info("A majority of the sentinels stands behind this master, {0} ms after it became one", now - since);
+        }
+
+        if (right == _right && !isNews)
+            return;
+        if (right == _right)
+            log.Debug("The lease has epoch {0}", quorum?.Epoch ?? 0);
+        else if (right == WriteRight.Refused)
+            log.Warning("No majority of the sentinels grants this master a lease: writes are refused");
+        else if (_right == WriteRight.Refused && right == WriteRight.Granted)
+            log.Info("A majority of the sentinels has granted this master a lease: writes go on");
+        _right = right;
+
+        // On this thread the keyspace would run inline, with all that others send it meanwhile, and the lease would not be renewed.
+        machine.Workers.Run(fence.NotifyRightChanged);
+    }
+
+    /// <summary>Finds out whether others connect to a port of this process on this host, and not to a proxy or an address translator.</summary>
+    private void CheckDirectness()
+    {
+        var gateway = settings.Gateway;
+        if (gateway.AnnouncePort == 0 || gateway.AnnouncePort == gateway.Port || gateway.AnnouncePort == gateway.TlsPort)
+            machine.Network.IsOwnHost(gateway.ReachableHost, isOwn => turns.Post(() => _isDirect = isOwn));
+    }
+}

@@ -1,0 +1,135 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>
+/// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that message. The next bytes are read when
+/// the batch is done.
+/// </summary>
+/// <remarks>
+/// <see cref="_baton"/> decides which thread reads on. If the keyspace ran inline, the batch is done when Post returns and the socket's thread continues. Otherwise the thread that finishes the
+/// batch does.
+/// </remarks>
+internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace) : TcpConnection(socket, traffic)
+{
+    private const int Posted = 0;
+    private const int DoneDuringPost = 1;
+    private const int LeftToActor = 2;
+
+    /// <summary>Bytes of a request that must have arrived before one of its arguments is received elsewhere.</summary>
+    private const int SentBeforeLarge = 16 * 1024;
+
+    private readonly RequestParser _parser = new();
+    private LargeValue? _large;
+    private int _baton;
+
+    /// <summary>1 while a batch waits to be executed. The thread that resets it executes the batch.</summary>
+    private int _hasBatch;
+
+    /// <summary>The requests that were parsed last.</summary>
+    protected RequestBatch Batch { get; } = new();
+
+    /// <summary>The index of the batch's next request to execute.</summary>
+    protected int NextRequest { get; set; }
+
+    /// <summary>Where the batch begins in the receive buffer.</summary>
+    protected int BatchStart { get; private set; }
+
+    /// <summary>What is wrong with the bytes after the batch; null: nothing.</summary>
+    protected string? ProtocolError { get; private set; }
+
+    /// <summary>A large argument of the next or the current batch, received into memory that the store may keep as the value.</summary>
+    protected LargeValue? Large => _large;
+
+    /// <summary>Parses the unread input and posts its complete requests. Returns whether the caller is to receive more.</summary>
+    protected bool ReadBatch(CommandEngine engine, ClientSession session)
+    {
+        _parser.Unauthenticated = engine.MustAuthenticate(session);
+        _parser.BulkLengthMax = engine.Settings.ProtoMaxBulkLength;
+        _parser.MultibulkMax = engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
+        Batch.Clear();
+        NextRequest = 0;
+        BatchStart = InputStart;
+        var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
+        InputStart = consumed;
+        HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && Batch.Count > 0;
+        ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
+        if (Batch.Count == 0 && ProtocolError is null)
+        {
+            if (InputEnd - InputStart <= engine.Settings.QueryBufferLimit && TakeLarge(engine))
+                return true;
+            Close();
+            return false;
+        }
+        Volatile.Write(ref _baton, Posted);
+        PostBatch();
+        return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
+    }
+
+    /// <summary>Asks the keyspace to execute the batch, or the rest of it.</summary>
+    protected void PostBatch()
+    {
+        Volatile.Write(ref _hasBatch, 1);
+        keyspace.Post(this);
+    }
+
+    /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
+    protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
+
+    /// <summary>The batch is answered. Receives on, unless the socket's thread is still there to do it.</summary>
+    protected void FinishBatch()
+    {
+        if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)
+            ContinueReceiving();
+    }
+
+    /// <summary>The argument that was received elsewhere is needed no longer, or is the store's: no memory is counted twice.</summary>
+    protected void DropLarge()
+    {
+        if (_large is null)
+            return;
+        ForgetElsewhere();
+        Interlocked.Exchange(ref _large, null)?.Release();
+    }
+
+    /// <inheritdoc/>
+    protected override bool OnReceivedElsewhere()
+    {
+        if (_large is not { } large)
+            return false;
+        _parser.ReceivedElsewhere(large.Address);
+        return OnInput();
+    }
+
+    /// <summary>
+    /// A large argument is received where it can stay, once the client has sent a part of it: no memory is taken for a length that was merely announced. False if it is longer than a client may send.
+    /// </summary>
+    private bool TakeLarge(CommandEngine engine)
+    {
+        var length = _parser.AwaitedLength;
+        if (length < LargeValue.LengthMin || InputEnd - InputStart < SentBeforeLarge || !_parser.MayReceiveElsewhere)
+            return true;
+        if (_parser.AwaitedOffset + (long)length > engine.Settings.QueryBufferLimit)
+            return false;
+        try
+        {
+            var large = engine.Store.CreateLargeValue(length);
+            Interlocked.Exchange(ref _large, large);
+            ReceiveElsewhere(large.Memory, InputStart + _parser.AwaitedOffset);
+        }
+        catch (Exception e) when (e is OutOfMemoryException or ObjectDisposedException)
+        {
+            return false;
+        }
+
+        // Closing drops the value, but the closing thread may have checked before it was set.
+        if (!IsClosed)
+            return true;
+        Interlocked.Exchange(ref _large, null)?.Release();
+        return false;
+    }
+}

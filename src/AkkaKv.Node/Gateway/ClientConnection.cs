@@ -1,0 +1,388 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>A client of a data node: executes its batches on the keyspace's turn, and sends the replies or holds them until they are safe.</summary>
+internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
+{
+    /// <summary>A client that sends thousands of requests at once lets others in after so long.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Requests between two looks at the clock.</summary>
+    private const int RequestsBetweenLooks = 64;
+
+    private readonly ClientContext _context;
+    private KeyspaceTurn? _turn;
+    private ClientSession? _session;
+    private OutputGuard _output;
+    private bool _sendsAtEnd;
+    private HeldReplies? _held;
+
+    /// <summary>Where the requests of the batch begin that is being executed; -1: none is.</summary>
+    private int _executedFrom = -1;
+
+    /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
+    public ClientConnection(ConnectedSocket socket, ClientContext context)
+        : base(socket, context.Traffic, context.Keyspace) => _context = context;
+
+    /// <summary>The session of this connection. Only there once the keyspace has taken note of the connection.</summary>
+    public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
+
+    /// <summary>Whether a replica of this node is at the other end.</summary>
+    public bool IsReplica => _session is { Kind: SessionKind.Replica };
+
+    /// <summary>What is shown as both addresses of a client of the Unix socket, <c>path:0</c>; null: it has come by TCP.</summary>
+    public string? UnixAddress { get; init; }
+
+    /// <summary>Called on the sending thread whenever everything queued has been sent: for a stream that feeds itself.</summary>
+    public event Action? Drained;
+
+    /// <inheritdoc/>
+    public ConnectionBuffers Buffers
+    {
+        get
+        {
+            if (IsClosed)
+                return default;
+            var received = InputEnd - (_executedFrom < 0 ? InputStart : _executedFrom);
+            return new(received + ElsewhereBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
+        }
+    }
+
+    /// <summary>Announces the connection to the keyspace, which begins to receive.</summary>
+    public void Open()
+    {
+        _context.Desk.Announce(this);
+
+        // Not on the gateway's thread: it would run the keyspace, with everything that is told to it meanwhile, and a long script would keep the gateway from opening others.
+        _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
+    }
+
+    /// <summary>On the keyspace's turn: the session begins, unless it has already.</summary>
+    public void BeginIfAnnounced(KeyspaceTurn turn)
+    {
+        if (_context.Desk.TakeAnnounced(this))
+            Begin(turn);
+    }
+
+    /// <summary>On the keyspace's turn: the session begins.</summary>
+    public void Begin(KeyspaceTurn turn)
+    {
+        _turn = turn;
+        _session = turn.Engine.Connect(this, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString(), turn.NowMs);
+        _session.IsUnix = UnixAddress is not null;
+        _session.Unblocked += _ => PostBatch();
+        StartReceiving();
+    }
+
+    /// <summary>On the keyspace's turn, inside a script that has run for long: answers the batch that waits for the script's end, if there is one.</summary>
+    public void AnswerWhileBusy(KeyspaceTurn turn)
+    {
+        // Behind replies that wait for the disk nothing may be sent.
+        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || !TryTakeBatch())
+            return;
+        while (NextRequest < Batch.Count)
+        {
+            var now = _context.Clock.UnixMs();
+            if (turn.Engine.ExecuteWhileBusy(session, Batch[NextRequest++], now) == ExecutionResult.Close)
+            {
+                SendNow();
+                CloseWhenSent();
+                return;
+            }
+        }
+
+        // Nothing of it is about data, and the script's thread is the one that could release it.
+        SendNow();
+        EndBatch(isAfterWrite: false, isAboutData: false);
+    }
+
+    /// <summary>Sends what the batch was answered, and receives on if that is left to this thread; both when the disk has it, if the answers must wait for that.</summary>
+    private void EndBatch(bool isAfterWrite, bool isAboutData)
+    {
+        DropLarge();
+        if (ProtocolError is not null)
+        {
+            Session.Reply.Error(Encoding.UTF8.GetBytes(ProtocolError));
+            SendAndClose(isAfterWrite, isAboutData);
+            return;
+        }
+        SendOutput(isAfterWrite, isAboutData);
+        if (_held is { IsWaiting: true } held)
+            held.Then = HeldReplies.Next.Receive;
+        else
+            FinishBatch();
+    }
+
+    private void SendAndClose(bool isAfterWrite, bool isAboutData)
+    {
+        SendOutput(isAfterWrite, isAboutData);
+        if (_held is { IsWaiting: true } held)
+            held.Then = HeldReplies.Next.Close;
+        else
+            CloseWhenSent();
+    }
+
+    /// <summary>On the keyspace's turn: the replies that wait are answered by errors instead. A connection whose messages cannot be told from replies is closed.</summary>
+    public void FailHeld(string error)
+    {
+        if (IsClosed || _held is not { IsWaiting: true } held)
+            return;
+        if (Session.IsSubscribed || !held.TryReplaceBy(error))
+            held.Drop();
+    }
+
+    /// <summary>On the keyspace's turn: it is unknown whether a majority has the writes that the held replies confirm.</summary>
+    /// <param name="endsAnyway">Whether the connection is about to end.</param>
+    public void FailHeldUnknown(bool endsAnyway)
+    {
+        if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
+            _held?.Drop();
+        else
+            FailHeld(CommitGate.UnknownOutcome);
+    }
+
+    /// <summary>On the keyspace's turn: what the replies are about that were held back is safe.</summary>
+    public void ReleaseHeld()
+    {
+        if (_held is not { IsWaiting: true } held)
+            return;
+        if (!IsClosed && !_turn!.MayAnswerLate())
+            Close();
+        var then = held.End();
+        if (IsClosed)
+        {
+            held.Output.Clear();
+            return;
+        }
+
+        SendGuarded(held.Output);
+
+        // What came meanwhile may have to wait itself.
+        if (then == HeldReplies.Next.Close)
+        {
+            SendAndClose(isAfterWrite: true, isAboutData: true);
+            return;
+        }
+
+        SendOutput(isAfterWrite: true, isAboutData: true);
+        if (then != HeldReplies.Next.Receive)
+            return;
+        if (held.IsWaiting)
+            held.Then = then;
+        else
+            FinishBatch();
+    }
+
+    /// <summary>On the keyspace's turn: the session ends.</summary>
+    public void End(KeyspaceTurn turn)
+    {
+        DropLarge();
+        if (_session is not null)
+            turn.Engine.Disconnect(_session);
+    }
+
+    /// <summary>
+    /// On the keyspace's turn: sends what the session's output holds, unless that has to wait for the disk; a client that lets too much of it pile up is disconnected.
+    /// </summary>
+    /// <param name="isAfterWrite">Whether it was caused by a batch that wrote.</param>
+    /// <param name="isAboutData">Whether it may tell of data.</param>
+    public void SendOutput(bool isAfterWrite, bool isAboutData)
+    {
+        _sendsAtEnd = false;
+        var session = Session;
+        if (session.Output.Length == 0 || _held is { IsWaiting: true })
+            return;
+        if (session.Kind == SessionKind.Replica)
+        {
+            // A message that it subscribed to before it became a replica: it has no place in the stream.
+            session.Output.Clear();
+            Close();
+            return;
+        }
+
+        if (session.Kind == SessionKind.Normal && _turn!.Commits.Holds(this, isAfterWrite, isAboutData))
+        {
+            (_held ??= new HeldReplies()).Begin(session.Output);
+            return;
+        }
+
+        SendGuarded(session.Output);
+    }
+
+    private void SendNow() => SendGuarded(Session.Output);
+
+    private void SendGuarded(OutputBuffer output)
+    {
+        if (output.Length == 0)
+            return;
+        var session = Session;
+        var limit = session.Kind == SessionKind.Normal ? _turn!.Limits.Of(session) : default;
+        if (limit == default)
+        {
+            Send(output);
+            return;
+        }
+
+        // What a limit is about is the output before the network has taken its part: how much that is depends on the system.
+        var unsent = UnsentBytes + output.Length;
+        if (OutputGuard.IsBeyondHardLimit(limit, unsent))
+        {
+            output.Clear();
+            CloseForOutput(_turn!);
+            return;
+        }
+
+        Send(output);
+        if (OutputGuard.IsBeyondSoftLimit(limit, unsent))
+            _turn!.Lagging.Add(this);
+    }
+
+    /// <summary>On the keyspace's turn: whether it has more unsent output than its soft limit allows for long. Disconnects it when that has lasted too long.</summary>
+    public bool IsStillLagging(KeyspaceTurn turn)
+    {
+        if (IsClosed || Session.Kind != SessionKind.Normal)
+            return false;
+        var (limit, unsent) = (turn.Limits.Of(Session), UnsentBytes);
+        if (_output.IsTooMuch(limit, unsent, _context.Clock.MonotonicMs))
+            CloseForOutput(turn);
+        return !IsClosed && OutputGuard.IsBeyondSoftLimit(limit, unsent);
+    }
+
+    private void CloseForOutput(KeyspaceTurn turn)
+    {
+        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.Address}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
+        Close();
+    }
+
+    bool ISessionHost.HasMoreInput => NextRequest < Batch.Count || HasUnreadInput;
+
+    void ISessionHost.OutputReady()
+    {
+        if (_sendsAtEnd || _turn is null)
+            return;
+        _sendsAtEnd = true;
+        _turn.SendAtEnd(this);
+    }
+
+    void ISessionHost.Close(string reason)
+    {
+        if (_held is { IsWaiting: true } held)
+        {
+            held.Then = HeldReplies.Next.Close;
+            return;
+        }
+
+        if (_session is null)
+        {
+            CloseWhenSent();
+            return;
+        }
+
+        HoldForEnd();
+        SendAndClose(isAfterWrite: true, isAboutData: true);
+    }
+
+    void ISessionHost.Abort(string reason) => Close();
+
+    void IKeyspaceWork.Execute(KeyspaceTurn turn)
+    {
+        if (IsClosed || !TryTakeBatch())
+            return;
+        _executedFrom = NextRequest == 0 ? BatchStart : -1;
+        turn.Engine.Store.Offered = Large;
+        ExecuteBatch(turn);
+        turn.Engine.Store.Offered = null;
+        _executedFrom = -1;
+    }
+
+    private void ExecuteBatch(KeyspaceTurn turn)
+    {
+        var session = Session;
+        var (first, lookAheadAt) = (NextRequest, NextRequest);
+        var before = turn.Commits.Place;
+        var since = Batch.Count - first > RequestsBetweenLooks ? _context.Clock.Nanoseconds : 0;
+        session.HasTouchedData = false;
+        if (first == 0)
+            session.Effects = RequestEffects.None;
+        while (NextRequest < Batch.Count)
+        {
+            if (NextRequest - first >= RequestsBetweenLooks && (NextRequest - first) % RequestsBetweenLooks == 0 && _context.Clock.Since(since) >= TurnMax)
+            {
+                if (TryAnswerSoFar(turn, before))
+                    PostBatch();
+                return;
+            }
+
+            if (NextRequest == lookAheadAt)
+                lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
+            var follows = NextRequest > first;
+            var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
+            if (Large is { IsTaken: true })
+                DropLarge();
+            switch (result)
+            {
+                case ExecutionResult.Blocked:
+                    if (NextRequest == Batch.Count)
+                    {
+                        DropLarge();
+                        ReleaseInput();
+                    }
+
+                    TryAnswerSoFar(turn, before);
+                    WatchPeer();
+                    if (HasPeerEnded)
+                        turn.Engine.Closing.HangUp(session);
+                    return;
+                case ExecutionResult.Close when turn.MayAnswer():
+                    SendAndClose(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
+                    return;
+                case ExecutionResult.Close:
+                    Close();
+                    return;
+            }
+        }
+        if (turn.MayAnswer())
+            EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
+        else
+            Close();
+    }
+
+    /// <summary>The batch goes on later: its replies leave now. False if the lease has ended: nobody knows what became of the requests, and the lost connection says so, as in Redis.</summary>
+    private bool TryAnswerSoFar(KeyspaceTurn turn, long before)
+    {
+        if (!turn.MayAnswer())
+        {
+            Close();
+            return false;
+        }
+
+        SendOutput(turn.Commits.HasWrittenSince(before), Session.HasTouchedData);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    protected override bool OnInput() => ReadBatch(_turn!.Engine, Session);
+
+    /// <summary>What it waits for must not be given to nobody.</summary>
+    protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));
+
+    /// <inheritdoc/>
+    protected override void OnClosed()
+    {
+        _context.Keyspace.Post(new ConnectionClosed(this));
+        _context.Gateway.Post(new SocketClosed(this));
+    }
+
+    /// <inheritdoc/>
+    protected override void OnDrained() => Drained?.Invoke();
+}

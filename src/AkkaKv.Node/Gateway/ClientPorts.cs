@@ -1,0 +1,106 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>A data node's RESP ports and Unix socket. Admits or refuses clients, and counts their connections.</summary>
+/// <param name="settings">Where to listen.</param>
+/// <param name="inForce">Which clients are served, and how many. CONFIG SET changes it on the keyspace's turn.</param>
+/// <param name="tls">The certificates of the TLS port.</param>
+/// <param name="network">Opens the ports.</param>
+/// <param name="context">What the connections share.</param>
+/// <param name="log">The gateway's log.</param>
+internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientContext context, ILog log)
+{
+    private readonly HashSet<TcpConnection> _connections = [];
+    private readonly string? _unixAddress = settings.UnixSocket is { } unix ? unix.Path + ":0" : null;
+    private IListener? _tcp;
+    private IListener? _unix;
+
+    /// <summary>Opens all ports, or none. Each client is then posted to the gateway as <see cref="SocketAccepted"/>.</summary>
+    /// <exception cref="PortException">A port cannot be opened.</exception>
+    /// <exception cref="UnixSocketException">The Unix socket cannot be opened.</exception>
+    public Listening Open()
+    {
+        try
+        {
+            if (settings.HasTcpPort)
+                _tcp = network.Listen(settings.Host, settings.Port, settings.TlsPort, settings.Backlog, tls, OnAccepted);
+            if (settings.UnixSocket is { } unix)
+                _unix = network.ListenUnix(unix.Path, unix.Permissions, settings.Backlog, OnAccepted);
+        }
+        catch
+        {
+            CloseListeners();
+            throw;
+        }
+        _tcp?.Start();
+        _unix?.Start();
+        foreach (var endPoint in _tcp?.EndPoints ?? [])
+            log.Info("Ready to accept connections on {0}", endPoint);
+        if (settings.UnixSocket is { } open)
+            log.Info("Ready to accept connections on {0}", open.Path);
+        return new Listening(_tcp?.EndPoints[0]);
+    }
+
+    /// <summary>Serves a new client, or tells it why not.</summary>
+    public void Admit(ConnectedSocket socket)
+    {
+        if (_connections.Count >= inForce.MaxClients)
+        {
+            socket.Refuse("-ERR max number of clients reached\r\n"u8);
+            return;
+        }
+        socket.SetKeepalive(inForce.TcpKeepaliveSeconds);
+        if (IsRefusedByProtectedMode(socket))
+        {
+            RefuseByProtectedMode(socket);
+            return;
+        }
+        var connection = new ClientConnection(socket, context) { UnixAddress = socket.IsUnix ? _unixAddress : null };
+        _connections.Add(connection);
+        connection.Open();
+    }
+
+    /// <summary>A connection has ended and no longer counts.</summary>
+    public void Forget(TcpConnection connection) => _connections.Remove(connection);
+
+    /// <summary>Closes the ports and all connections.</summary>
+    public void Close()
+    {
+        CloseListeners();
+        foreach (var connection in _connections)
+            connection.Close();
+    }
+
+    private void OnAccepted(ConnectedSocket socket) => context.Gateway.Post(new SocketAccepted(socket));
+
+    private void CloseListeners()
+    {
+        _tcp?.Dispose();
+        _unix?.Dispose();
+    }
+
+    private bool IsRefusedByProtectedMode(ConnectedSocket socket) =>
+        inForce.ProtectedMode && inForce.IsOpenToAnybody() && !socket.IsUnix && ProtectedMode.Refuses(settings.Host, socket.RemoteEndPoint.Address);
+
+    private void RefuseByProtectedMode(ConnectedSocket socket)
+    {
+        if (!socket.IsEncrypted)
+        {
+            socket.Refuse(ProtectedMode.Refusal);
+            return;
+        }
+        var client = new RefusedClient(socket, context.Traffic, context.Gateway);
+        _connections.Add(client);
+        client.Refuse(ProtectedMode.Refusal);
+    }
+}
+
+/// <summary>To the gateway: a client has connected.</summary>
+internal sealed record SocketAccepted(ConnectedSocket Socket);
+
+/// <summary>To the gateway: a client's connection has ended.</summary>
+internal sealed record SocketClosed(TcpConnection Connection);

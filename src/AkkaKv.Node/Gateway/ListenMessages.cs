@@ -1,0 +1,14 @@
+using System.Net;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>Asks an actor to open its ports; answered with <see cref="Listening"/> or a failure.</summary>
+public sealed record Listen
+{
+    /// <summary>The message.</summary>
+    public static Listen Instance { get; } = new();
+}
+
+/// <summary>The port is open.</summary>
+/// <param name="EndPoint">The real address, also where port 0 was asked for; null: there is only a Unix socket.</param>
+public sealed record Listening(IPEndPoint? EndPoint);

@@ -1,0 +1,28 @@
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>A client of the TLS port that is not served: it is told why when the handshake is done, and disconnected.</summary>
+internal sealed class RefusedClient(ConnectedSocket socket, TrafficCounters traffic, IMailbox gateway) : TcpConnection(socket, traffic)
+{
+    /// <summary>Sends the reply and ends the connection.</summary>
+    public void Refuse(ReadOnlySpan<byte> reply)
+    {
+        var output = new OutputBuffer();
+        output.Write(reply);
+        Send(output);
+        CloseWhenSent();
+        StartReceiving();
+    }
+
+    /// <inheritdoc/>
+    protected override bool OnInput()
+    {
+        InputStart = InputEnd;
+        return true;
+    }
+
+    /// <inheritdoc/>
+    protected override void OnClosed() => gateway.Post(new SocketClosed(this));
+}

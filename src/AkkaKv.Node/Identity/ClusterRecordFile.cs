@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using System.Text;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Identity;
+
+/// <summary>The file of a process's <see cref="ClusterRecord"/>, in its own directory.</summary>
+/// <param name="disk">The disk.</param>
+/// <param name="directory">The directory.</param>
+internal sealed class ClusterRecordFile(IDisk disk, string directory)
+{
+    /// <summary>The file's name.</summary>
+    public const string Name = "cluster.json";
+
+    private readonly StateFile _file = new(disk, directory, Name);
+
+    /// <summary>The file.</summary>
+    public string FilePath => _file.FilePath;
+
+    /// <summary>Reads the record.</summary>
+    /// <param name="membership">
+    /// The cluster that redis-cli has put the node into, if any. Its random secret never changes and gives the id. A record with another id is left over from before the
+    /// operator removed the node's cluster-config-file, as one does with Redis to form a new cluster.
+    /// </param>
+    /// <exception cref="NodeStartException">The file is damaged or cannot be read.</exception>
+    public ClusterRecord Read(ClusterMembership? membership)
+    {
+        try
+        {
+            var record = _file.Read() is { } bytes ? ClusterRecord.Decode(bytes) : ClusterRecord.Blank;
+            if (membership is null)
+                return record;
+            var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"akkakv cluster id\n{membership.Cluster.Secret}")))[..ClusterIds.Length];
+            return record.ClusterId == id ? record : new ClusterRecord(id, null);
+        }
+        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException(
+                $"akkakv.data-dir: {FilePath} cannot be read: {problem.Message}. If this node belongs to the cluster that it is configured for, remove the file: the node learns its content again",
+                problem);
+        }
+    }
+
+    /// <summary>Replaces the record durably. Returns what went wrong, or null.</summary>
+    public string? Write(ClusterRecord record)
+    {
+        try
+        {
+            _file.Write(record.Encode());
+            return null;
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return problem.Message;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Identity;
+
+/// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
+/// <param name="Addresses">Their addresses.</param>
+internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
+{
+    /// <summary>There are none.</summary>
+    public static readonly ForeignNodes None = new([]);
+
+    /// <summary>Whether the process at this address is one of them.</summary>
+    public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
+
+    /// <summary>The same with or without this address.</summary>
+    public ForeignNodes With(HostPort address, bool isForeign) => Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
+}
+
+/// <summary>What the node's actor tells the keyspace and the sentinel of its own process about their cluster.</summary>
+/// <param name="ClusterId">See <see cref="Slots.ClusterIds"/>.</param>
+/// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
+/// <param name="Foreign">Whose messages are to be dropped.</param>
+internal sealed record ClusterRemembered(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork
+{
+    /// <inheritdoc/>
+    public void Execute(KeyspaceTurn turn)
+    {
+        ((ReplicationController)turn.Engine.Replication).ClusterId = ClusterId;
+        if (turn.Engine.Cluster is { } cluster)
+            cluster.DurableMapVersion = DurableMapVersion;
+    }
+}

@@ -1,0 +1,19 @@
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>What the actors of a node may ask of its life cycle. Safe from any thread.</summary>
+internal interface INodeControl
+{
+    /// <inheritdoc cref="NodeLifeCycle.Stop"/>
+    void Stop();
+
+    /// <inheritdoc cref="NodeLifeCycle.Reassign"/>
+    void Reassign(PlaceChange change);
+
+    /// <inheritdoc cref="NodeLifeCycle.Join"/>
+    void Join(ClusterMembership membership);
+
+    /// <inheritdoc cref="NodeLifeCycle.OnActorsEnded"/>
+    void OnActorsEnded();
+}

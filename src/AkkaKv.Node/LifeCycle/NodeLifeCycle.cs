@@ -1,0 +1,234 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>Decides the order in which a node starts and stops; <see cref="NodeState"/> has the diagram. All methods must be called on its queue.</summary>
+internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeListener listener)
+{
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
+
+    /// <summary>Routers learn of the successor a moment after the handover. A stopped node would leave what they still send unanswered, with an unknown outcome.</summary>
+    private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
+
+    private volatile NodeState _state;
+    private NodeStop _outcome = new();
+    private IDisposable? _timer;
+
+    /// <summary>Counts states and waits, so that the answer or timeout of an earlier one is ignored.</summary>
+    private int _step;
+
+    /// <summary>Safe from any thread.</summary>
+    public NodeState State => _state;
+
+    private bool IsStopping => _state >= NodeState.FinalHandover;
+
+    /// <summary>Starts the node, unless it has been stopped already.</summary>
+    public void Start()
+    {
+        if (IsStopping)
+            return;
+        Enter(NodeState.Starting);
+        parts.Start(InThisStep(Load), InThisStep<Exception>(Fail));
+    }
+
+    /// <summary>Stops the node unless data would be lost. A node that has not finished starting has none to lose.</summary>
+    /// <param name="isInterrupt">SIGINT; otherwise SIGTERM. Redis's parameters may give them different meanings.</param>
+    public void Signal(bool isInterrupt)
+    {
+        if (_state < NodeState.Serving || !parts.HasData)
+            Stop();
+        else if (_state == NodeState.Serving)
+            Leave(isInterrupt);
+    }
+
+    /// <summary>Stops the node, even if its data cannot be saved.</summary>
+    public void Stop()
+    {
+        if (IsStopping)
+            return;
+        if (!parts.HasData)
+        {
+            Terminate();
+            return;
+        }
+
+        Enter(NodeState.FinalHandover);
+        HandOver(SaveFinally);
+    }
+
+    /// <summary>Stops the node because it has another shard, or none.</summary>
+    public void Reassign(PlaceChange change)
+    {
+        _outcome = _outcome with { PlaceChange = change };
+        Stop();
+    }
+
+    /// <summary>Stops the node because it was put into a cluster by hand.</summary>
+    public void Join(ClusterMembership membership)
+    {
+        _outcome = _outcome with { Membership = membership };
+        Stop();
+    }
+
+    /// <summary>Stops the node because of an error. The keyspace still gets to close its files.</summary>
+    public void Fail(Exception error)
+    {
+        _outcome = _outcome with { Failure = _outcome.Failure ?? error };
+        if (!IsStopping)
+            Stop();
+        else if (_state < NodeState.Terminating)
+            Terminate();
+        else if (_state == NodeState.Terminating)
+            End();
+    }
+
+    /// <summary>The local actor system has ended. Unless the node asked for that it is a defect, and no actor is left that could save.</summary>
+    public void OnActorsEnded()
+    {
+        if (_state >= NodeState.Terminating)
+            return;
+        _outcome = _outcome with { Failure = _outcome.Failure ?? new InvalidOperationException("The node's actor system has ended by itself.") };
+        Terminate();
+    }
+
+    private void Load()
+    {
+        Enter(NodeState.Loading);
+        parts.AwaitData(InThisStep(Serve), InThisStep<Exception>(Fail));
+    }
+
+    private void Serve()
+    {
+        Enter(NodeState.Serving);
+        parts.WarmUp();
+        listener.OnStarted();
+    }
+
+    private void Leave(bool isInterrupt)
+    {
+        Enter(NodeState.Leaving);
+        parts.AskToLeave(verdict =>
+        {
+            // The keyspace has given up its shard, so this counts even if a stop has overtaken the signal.
+            if (verdict == LeaveVerdict.GoForGood)
+                _outcome = _outcome with { PlaceChange = new PlaceChange(null) };
+            if (_state != NodeState.Leaving)
+                return;
+            Enter(NodeState.HandingOver);
+            HandOver(() => SaveOrRefuse(isInterrupt));
+        });
+    }
+
+    /// <summary>Lets a replica take over, so that writers wait for milliseconds and lose nothing. After a timeout the sentinels replace the master once it is gone.</summary>
+    private void HandOver(Action next)
+    {
+        if (!parts.HasLease || _outcome.PlaceChange is not null)
+        {
+            next();
+            return;
+        }
+
+        Wait(HandoverTimeout, next);
+        parts.FindSuccessor(InThisStep<bool>(hasSuccessor =>
+        {
+            if (!hasSuccessor)
+            {
+                next();
+                return;
+            }
+
+            Wait(HandoverTimeout, next);
+            parts.HandOver(InThisStep(() => Wait(HandoverGrace, next)));
+        }));
+    }
+
+    private void SaveOrRefuse(bool isInterrupt)
+    {
+        Enter(NodeState.Saving);
+        Save(new PrepareStop(IsForGood: false, isInterrupt), unsaved =>
+        {
+            if (unsaved is null)
+            {
+                Stop();
+                return;
+            }
+
+            Enter(NodeState.Serving);
+            listener.OnStopRefused(unsaved);
+        });
+    }
+
+    private void SaveFinally()
+    {
+        Enter(NodeState.FinalSave);
+        Save(PrepareStop.ForGood, unsaved =>
+        {
+            _outcome = _outcome with { Unsaved = unsaved };
+            if (unsaved is not null)
+                parts.Log.Error("Data are lost: {0}", unsaved);
+            Terminate();
+        });
+    }
+
+    private void Save(PrepareStop how, Action<string?> next)
+    {
+        Wait(SaveTimeout, () => next($"saving takes longer than {SaveTimeout.TotalMinutes:0} minutes"));
+        parts.Save(how, InThisStep<StopAnswer>(answer => next(answer.Unsaved)));
+    }
+
+    private void Terminate()
+    {
+        Enter(NodeState.Terminating);
+        parts.Terminate(InThisStep(End));
+    }
+
+    private void End()
+    {
+        Enter(NodeState.Stopped);
+        listener.OnStopped(_outcome);
+    }
+
+    private void Enter(NodeState state)
+    {
+        if (!_state.MayBecome(state))
+            throw new InvalidOperationException($"A node cannot go from {_state} to {state}.");
+        _state = state;
+        BeginStep();
+    }
+
+    private void Wait(TimeSpan timeout, Action elapsed)
+    {
+        BeginStep();
+        _timer = queue.PostAfter(timeout, InThisStep(elapsed));
+    }
+
+    private void BeginStep()
+    {
+        _step++;
+        _timer?.Dispose();
+        _timer = null;
+    }
+
+    private Action InThisStep(Action action)
+    {
+        var step = _step;
+        return () =>
+        {
+            if (step == _step)
+                action();
+        };
+    }
+
+    private Action<T> InThisStep<T>(Action<T> action)
+    {
+        var step = _step;
+        return value =>
+        {
+            if (step == _step)
+                action(value);
+        };
+    }
+}

@@ -1,0 +1,70 @@
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>The states of one life of a node. A node that gets another shard or joins a cluster stops, and its process starts a new one.</summary>
+/// <remarks>
+/// <code>
+///                                    signal
+/// Created → Starting → Loading → Serving → Leaving → HandingOver → Saving
+///                                   ↑                                │
+///                                   └──────── data would be lost ────┤
+///                                                                    │ saved
+///   stop or failed start, in any state above                         ↓
+///   └──────────────────────────────────────────────────────→ FinalHandover → FinalSave → Terminating → Stopped
+/// </code>
+/// A defect leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="Rejoining"/>.
+/// </remarks>
+public enum NodeState
+{
+    /// <summary>Nothing runs yet.</summary>
+    Created,
+
+    /// <summary>Actors start and open their ports.</summary>
+    Starting,
+
+    /// <summary>The data are loaded. Clients are answered LOADING.</summary>
+    Loading,
+
+    /// <summary>Clients are served.</summary>
+    Serving,
+
+    /// <summary>After a signal, the node waits until other nodes have what only its shard has.</summary>
+    Leaving,
+
+    /// <summary>After a signal, a master lets a replica take over.</summary>
+    HandingOver,
+
+    /// <summary>After a signal, the data are saved. If that fails the node keeps serving.</summary>
+    Saving,
+
+    /// <summary>The node will stop in any case. A master that still has a successor lets it take over.</summary>
+    FinalHandover,
+
+    /// <summary>The data are saved while everything else still runs, so that replicas receive the end of the stream.</summary>
+    FinalSave,
+
+    /// <summary>The actor systems end.</summary>
+    Terminating,
+
+    /// <summary>Nothing runs any more.</summary>
+    Stopped,
+}
+
+/// <summary>The legal transitions between the states of a node.</summary>
+internal static class NodeTransitions
+{
+    /// <summary>Whether a node may go from one state to the other.</summary>
+    public static bool MayBecome(this NodeState from, NodeState to) => to switch
+    {
+        NodeState.Starting => from is NodeState.Created,
+        NodeState.Loading => from is NodeState.Starting,
+        NodeState.Serving => from is NodeState.Loading or NodeState.Saving,
+        NodeState.Leaving => from is NodeState.Serving,
+        NodeState.HandingOver => from is NodeState.Leaving,
+        NodeState.Saving => from is NodeState.HandingOver,
+        NodeState.FinalHandover => from < NodeState.FinalHandover,
+        NodeState.FinalSave => from is NodeState.FinalHandover,
+        NodeState.Terminating => from < NodeState.Terminating,
+        NodeState.Stopped => from is NodeState.Terminating,
+        _ => false,
+    };
+}

@@ -1,0 +1,83 @@
+using static AkkaKv.Node.Moves.ExportStage;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>The state machine of a move at its source. It does no I/O; <see cref="SlotTransfer"/> and <see cref="TransferAttempt"/> drive it.</summary>
+/// <remarks>
+/// <code>
+/// Starting → Announcing → Connecting → Clearing → Checking → [Measuring] → Copying → Following ⇄ [AwaitingReplica] → HandingOver → Deciding → Over
+///
+/// Connecting … HandingOver → Connecting   an attempt has failed
+/// Connecting … Deciding    → Cancelling   the move is given up while the slot map has it
+/// any stage                → Over         the slot map has decided, or this node is no longer a master
+/// </code>
+/// Time is monotonic milliseconds.
+/// </remarks>
+/// <param name="startedAt">When the move began.</param>
+internal sealed class ExportState(long startedAt)
+{
+    /// <summary>The present stage.</summary>
+    public ExportStage Stage { get; private set; }
+
+    /// <summary>When to try again, and when to give up.</summary>
+    public MoveProgress Progress { get; } = new(startedAt);
+
+    /// <summary>How the move has ended; while it is <see cref="Cancelling"/>, how it will end unless the sentinels have completed it. Null before that.</summary>
+    public MoveOutcome? Outcome { get; private set; }
+
+    /// <summary>The last obstacle that the move has met; empty if there was none.</summary>
+    public string Problem { get; set; } = "";
+
+    /// <summary>The state as CLUSTER GETSLOTMIGRATIONS shows it, in Valkey's words.</summary>
+    public string Name => Stage switch
+    {
+        < Copying => "connecting",
+        Copying => "snapshotting",
+        Following => "replicating",
+        AwaitingReplica or HandingOver => "failover-paused",
+        Deciding => "failover-granted",
+        Cancelling => "cancelling",
+        _ => Outcome switch { MoveOutcome.Succeeded => "success", MoveOutcome.Cancelled => "cancelled", _ => "failed" },
+    };
+
+    /// <summary>Goes to a stage on the way to the handover.</summary>
+    /// <exception cref="InvalidOperationException">The diagram has no such transition.</exception>
+    public void Enter(ExportStage next, long now) => Go(next, now, isLegal: next switch
+    {
+        Announcing => Stage is Starting,
+        Connecting => Stage is >= Announcing and <= HandingOver,
+        Clearing => Stage is Connecting,
+        Checking => Stage is Clearing,
+        Measuring => Stage is Checking,
+        Copying => Stage is Checking or Measuring,
+        Following => Stage is Copying or AwaitingReplica,
+        AwaitingReplica => Stage is Following,
+        HandingOver => Stage is Following or AwaitingReplica,
+        Deciding => Stage is HandingOver,
+        _ => false,
+    });
+
+    /// <summary>Gives the move up. It is over at once unless it is known to be in the slot map.</summary>
+    /// <exception cref="InvalidOperationException">It was given up already.</exception>
+    public void GiveUp(MoveOutcome outcome, long now)
+    {
+        Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.Succeeded);
+        Outcome = outcome;
+    }
+
+    /// <summary>Ends the move. It can succeed only after the sentinels were asked to complete it, which a cancellation may fail to overtake.</summary>
+    /// <exception cref="InvalidOperationException">It is over already, or cannot have succeeded.</exception>
+    public void End(MoveOutcome outcome, long now)
+    {
+        Go(Over, now, isLegal: outcome is MoveOutcome.Succeeded ? Stage is Deciding or Cancelling : Stage is not Over);
+        Outcome = outcome;
+    }
+
+    private void Go(ExportStage next, long now, bool isLegal)
+    {
+        if (!isLegal)
+            throw new InvalidOperationException($"A move of slots cannot go from {Stage} to {next}.");
+        Stage = next;
+        Progress.Reached((int)next, long.MinValue, now);
+    }
+}

@@ -1,0 +1,69 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>What the moves of slots use of their node.</summary>
+internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, ReplicationController replication, WriteStreams streams)
+{
+    public Machine Machine => context.Machine;
+
+    public ILog Log => context.Log;
+
+    public TrafficCounters Traffic => context.Traffic;
+
+    /// <summary>Runs work on the keyspace's turn.</summary>
+    public IMailbox Keyspace => context.Shell.Keyspace;
+
+    public CommandEngine Engine => engine;
+
+    /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
+    public ClusterState Cluster => engine.Cluster!;
+
+    /// <summary>What is propagated.</summary>
+    public WriteStreams Streams => streams;
+
+    /// <summary>The node's part in the quorum of its shard.</summary>
+    public ShardQuorum Quorum => replication.Quorum;
+
+    /// <summary>The term in which this node serves as the master, always 0 without a quorum; null: it does not serve at this moment.</summary>
+    public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
+        : !Quorum.IsOn ? 0
+        : Quorum.AnswerableOffset >= 0 ? Quorum.Standing.Epoch : null;
+
+    /// <summary>Monotonic milliseconds.</summary>
+    public long Now => context.MonotonicMs;
+
+    /// <summary>The time, Unix milliseconds.</summary>
+    public long NowMs => Engine.Server.UnixTimeMicroseconds / 1000;
+
+    /// <summary>The certificates for links to other nodes; null: without TLS.</summary>
+    public TlsContext? Tls() => replication.OutgoingTls;
+
+    /// <summary>The request by which this node logs in at another one; none without a password.</summary>
+    public string[][] Login() => replication.Credentials switch
+    {
+        (_, { Length: 0 }) => [],
+        ({ Length: 0 }, var password) => [["AUTH", password]],
+        var (user, password) => [["AUTH", user, password]],
+    };
+
+    /// <summary>Asks a sentinel for a change of the slot map. The next attempt goes to the next sentinel.</summary>
+    public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeAsked(change, attempt));
+
+    /// <summary>Reports this master's load to the sentinels.</summary>
+    public void TellLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadTold(load));
+
+    /// <summary>Holds back requests for the moving slots, or executes those that have waited.</summary>
+    public void HoldRequests(bool holds) => Engine.Slots.Hold(holds, NowMs);
+
+    /// <inheritdoc cref="DataNodeContext.Later"/>
+    public void Later(long delayMs, Action action) => context.Later(delayMs, action);
+}

@@ -1,0 +1,28 @@
+using AkkaKv.Network;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>A replica's request to its master for the role: <c>FAILOVER TO</c> this node, on a connection of its own.</summary>
+internal static class RoleRequest
+{
+    /// <summary>How long the master waits for this node to catch up before it resumes serving.</summary>
+    private const int HandoverMaxMs = 10_000;
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Sends it. Success shows in the roles, and a refusal in the log.</summary>
+    public static void Send(MoveHost host, ShardNode master, ShardNode self)
+    {
+        var request = RespRequest.Of(
+            new ConnectRequest(master.Host, master.Port, host.Tls()), AnswerMax, [.. host.Login(), ["FAILOVER", "TO", self.Host, $"{self.Port}", "TIMEOUT", $"{HandoverMaxMs}"]]);
+        RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Traffic = host.Traffic }, outcome =>
+        {
+            if (outcome.Error is { } error)
+                host.Log.Warning("The master could not be asked for its role: {0}", error.Message);
+            else if (outcome.Replies.Select(RespOutcome.Parse).FirstOrDefault(reply => reply is { IsError: true }) is { } refusal)
+                host.Log.Warning("The master does not give its role to this node: {0}", refusal.Text);
+        });
+    }
+}

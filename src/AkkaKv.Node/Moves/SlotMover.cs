@@ -1,0 +1,180 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>The moves of slots that this node has been told to make, one after the other, and the end of those that a former master of its shard has left behind.</summary>
+internal sealed class SlotMover
+{
+    private const int ReportsKept = 50;
+    private const long TellLoadEveryMs = 2_000;
+
+    private readonly MoveHost _host;
+    private readonly ShareGiver _giver;
+    private readonly TargetBackOff _backOff = new();
+    private readonly List<SlotMove> _waiting = [];
+    private readonly List<SlotTransfer> _transfers = [];
+    private long _askAt;
+    private long _loadAt;
+    private bool _isLeaving;
+    private int _attempt;
+
+    public SlotMover(MoveHost host)
+    {
+        _host = host;
+        _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
+    }
+
+    /// <summary>The moves that were begun, the newest one first.</summary>
+    public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
+
+    private long Now => _host.Now;
+
+    private ClusterState Cluster => _host.Cluster;
+
+    private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
+
+    /// <summary>The version of the slot map, while this is a master that serves and moves nothing.</summary>
+    private long? VersionAtRest => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
+
+    /// <summary>Why this master gives no slots away; null: it does, or a move can wait for the lease that is about to come.</summary>
+    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
+
+    /// <summary>Whether a slot is on its way, or waits for its turn.</summary>
+    public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(move => move.Has(slot));
+
+    /// <summary>The shard shall have no slots any more, or its share again.</summary>
+    public void Leave(bool leaves)
+    {
+        (_isLeaving, _loadAt) = (leaves, 0);
+        _backOff.Clear();
+    }
+
+    /// <summary>Begins to move slots to other shards. Returns why it cannot, or null.</summary>
+    public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false)
+    {
+        if (Refusal is { } refusal)
+            return refusal;
+        var isTaken = new bool[KeySlot.Count];
+        foreach (var (slots, shardName) in wanted)
+        {
+            if (shardName == Cluster.ShardName)
+                return "ERR Target node can not be this node";
+            foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
+            {
+                if (isTaken[slot])
+                    return $"ERR Slot {slot} specified multiple times";
+                isTaken[slot] = true;
+                if (!Cluster.Owns(slot))
+                    return "ERR Slots are not served by this node";
+                if (IsMoving(slot))
+                    return $"ERR Slot {slot} is moving already";
+            }
+        }
+
+        foreach (var (slots, shardName) in wanted)
+        {
+            if (joinsWaiting && _waiting.FindIndex(move => move.To == shardName) is var index and >= 0)
+                _waiting[index] = _waiting[index] with { Slots = SlotRange.Join([.. _waiting[index].Slots, .. slots]) };
+            else
+                _waiting.Add(new SlotMove(NewId(), Cluster.ShardName, shardName, slots));
+        }
+
+        BeginNext();
+        return null;
+    }
+
+    /// <summary>Asks this node's master for its role.</summary>
+    public void AskForRole(ShardNode master) => RoleRequest.Send(_host, master, Cluster.Self);
+
+    /// <summary>The sentinels want the load to be even: a part of this master's slots goes to another shard.</summary>
+    public void GiveAway(ShareToMove share, long mapVersion)
+    {
+        if (share.From == Cluster.ShardName && mapVersion == VersionAtRest && _backOff.Allows(share.To, Now))
+            _giver.Give(share, mapVersion);
+    }
+
+    /// <summary>Ends what is not decided yet.</summary>
+    public void Cancel()
+    {
+        _waiting.Clear();
+        Current?.Cancel();
+    }
+
+    /// <summary>Keeps one slot here, unless its move is being decided. The other slots of its move begin anew without it.</summary>
+    public void Cancel(int slot)
+    {
+        if (Current is { } current && current.Move.Has(slot) && current.Cancel())
+            _waiting.Insert(0, current.Move with { Id = NewId() });
+        var index = _waiting.FindIndex(move => move.Has(slot));
+        if (index < 0)
+            return;
+        _waiting[index] = _waiting[index] with { Slots = [.. _waiting[index].Slots.SelectMany(range => range.Without([new SlotRange(slot, slot)]))] };
+        if (_waiting[index].Slots.Count == 0)
+            _waiting.RemoveAt(index);
+    }
+
+    /// <summary>The slot map or a shard's master may be another one.</summary>
+    public void ShardsChanged(bool isNewMap)
+    {
+        if (isNewMap && Cluster.View.Map is { } map)
+            Current?.OnMap(map);
+        EndMovesLeftBehind();
+    }
+
+    /// <summary>To be called several times a second.</summary>
+    public void Cron()
+    {
+        _giver.Cron(VersionAtRest);
+        if (_host.Engine.Replication.IsReplica)
+        {
+            _waiting.Clear();
+            _isLeaving = false;
+            Current?.RoleLost();
+            return;
+        }
+
+        if (Now >= _loadAt)
+        {
+            _loadAt = Now + TellLoadEveryMs;
+            _host.TellLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
+        }
+
+        Current?.Tick();
+        if (Now >= _askAt)
+            EndMovesLeftBehind();
+    }
+
+    private string NewId() => _host.Machine.Random.NextHex(40);
+
+    private void OnEnded(SlotTransfer transfer)
+    {
+        if (transfer.Outcome is MoveOutcome.Failed)
+            _backOff.Failed(transfer.Move.To, Now);
+        else if (transfer.Outcome is MoveOutcome.Succeeded)
+            _backOff.Succeeded(transfer.Move.To);
+        _host.Later(0, BeginNext);
+    }
+
+    private void BeginNext()
+    {
+        if (Current is not null || _waiting.Count == 0)
+            return;
+        var move = _waiting[0];
+        _waiting.RemoveAt(0);
+        if (_transfers.Count == ReportsKept)
+            _transfers.RemoveAt(0);
+        _transfers.Add(new SlotTransfer(_host, move, OnEnded));
+    }
+
+    private void EndMovesLeftBehind()
+    {
+        if (!Cluster.HoldsAny || _host.Engine.Replication.IsReplica || _host.Engine.Replication.IsFenced || Cluster.View.Map is not { } map)
+            return;
+        _askAt = Now + SlotChangeRequests.RepeatAfterMs;
+        if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
+            _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
+    }
+}

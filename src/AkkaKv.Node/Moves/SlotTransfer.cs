@@ -1,0 +1,269 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Slots;
+using static AkkaKv.Node.Moves.ExportStage;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>
+/// One move of slots to another shard, on the keyspace's turn. It has the sentinels record the move, makes attempts until one has delivered all keys (<see cref="TransferAttempt"/>), and asks the
+/// sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before that changes nothing.
+/// </summary>
+/// <remarks>Every step towards the handover is taken by a master that serves, in the term in which the move began (<see cref="SourceTerm"/>). Cancelling is safe for any master.</remarks>
+internal sealed class SlotTransfer
+{
+    private const long FindTargetAgainAfterMs = 100;
+
+    /// <summary>Routers get this much notice before the handover, so that they keep each request until it is answered.</summary>
+    private const long NoticeMs = 400;
+
+    private readonly MoveHost _host;
+    private readonly Action<SlotTransfer> _ended;
+    private readonly long _createdAtMs;
+    private readonly long _startedAt;
+    private readonly ExportState _state;
+    private readonly SourceTerm _term = new();
+    private readonly TransferHistory _history = new();
+    private readonly SlotChangeRequests _sentinels;
+    private readonly TransferPacer _pacer;
+    private TransferAttempt? _attempt;
+    private long? _connectAt;
+    private long _pauseMs;
+    private bool _isCancelWanted;
+
+    /// <summary>Begins the move, after the command that asked for it.</summary>
+    /// <param name="host">The node.</param>
+    /// <param name="move">The slots and their target.</param>
+    /// <param name="ended">Called when the move is over and has freed what it held.</param>
+    public SlotTransfer(MoveHost host, SlotMove move, Action<SlotTransfer> ended)
+    {
+        (_host, Move, _ended) = (host, move, ended);
+        (_createdAtMs, _startedAt) = (host.NowMs, Now);
+        _state = new ExportState(_startedAt);
+        _sentinels = new SlotChangeRequests(host, move);
+        _pacer = new TransferPacer(host, _state, Step, Tick);
+        _pacer.TickAfter(0);
+    }
+
+    /// <summary>The slots and their target.</summary>
+    public SlotMove Move { get; }
+
+    /// <summary>How the move has ended; null while it goes on.</summary>
+    public MoveOutcome? Outcome => Stage == Over ? _state.Outcome : null;
+
+    /// <summary>For operators.</summary>
+    public SlotMoveReport Report => new(
+        Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent, _attempt?.UnsentBytes ?? 0, _pauseMs)
+    {
+        IsBeingChecked = !_history.HasPassedChecks && Stage != Over,
+    };
+
+    private ExportStage Stage => _state.Stage;
+
+    private long Now => _host.Now;
+
+    /// <summary>An operator cancels the move. Returns false if that is too late, because the sentinels are deciding or the move is ending already.</summary>
+    public bool Cancel()
+    {
+        if (Stage >= Deciding || _isCancelWanted)
+            return false;
+
+        // Requests that wait for the move cannot be executed inside the operator's command.
+        _isCancelWanted = true;
+        _pacer.TickAfter(0);
+        return true;
+    }
+
+    /// <summary>The node is no longer a master. The next master ends what is left of the move.</summary>
+    public void RoleLost() =>
+        End(new MoveOutcome.Failed($"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
+
+    /// <summary>There is a newer slot map.</summary>
+    public void OnMap(SlotMap map)
+    {
+        var isUnderWay = map.Moves.Contains(Move);
+        switch (Stage)
+        {
+            case Starting or Over:
+                break;
+            case Announcing when isUnderWay:
+                _history.HandOverFrom = Now + NoticeMs;
+                _state.Enter(Connecting, Now);
+                Connect();
+                break;
+            case Announcing:
+            case Deciding when isUnderWay:
+                if (MayGoOn())
+                    AskSentinels();
+                break;
+            case Cancelling when isUnderWay:
+                AskSentinels();
+                break;
+            case Deciding or Cancelling when map.OwnerOf(Move.Slots[0].First) == Move.To:
+                End(new MoveOutcome.Succeeded());
+                break;
+            case var _ when !isUnderWay:
+                End(_state.Outcome ?? new MoveOutcome.Failed("the sentinels have ended the move"));
+                break;
+        }
+    }
+
+    /// <summary>To be called several times a second.</summary>
+    public void Tick()
+    {
+        if (Stage == Over || (Stage != Cancelling && !MayGoOn()))
+            return;
+        if (Stage == Starting)
+            Announce();
+        else if (Stage < Deciding && _state.Progress.IsStalled(Now))
+            GiveUpForLackOfProgress(Stage == Announcing ? "the sentinels do not answer" : _state.Problem);
+        else if (Stage is Announcing or Deciding or Cancelling && _sentinels.IsDue)
+            AskSentinels();
+        else if (Stage == Connecting && Now >= _connectAt)
+            Connect();
+        else if (Stage < Deciding)
+            Advance();
+    }
+
+    private void Step()
+    {
+        if (Stage < Deciding && MayGoOn())
+            Advance();
+    }
+
+    /// <summary>Whether a step may be taken now. Gives the move up if none ever may.</summary>
+    private bool MayGoOn()
+    {
+        if (_isCancelWanted)
+        {
+            GiveUp(new MoveOutcome.Cancelled());
+            return false;
+        }
+
+        if (_term.Allows(_host.ServingTerm, Now))
+            return true;
+        if (_term.Failure is { } failure)
+            GiveUp(new MoveOutcome.Failed(failure));
+        return false;
+    }
+
+    private void Announce()
+    {
+        _state.Enter(Announcing, Now);
+        _host.Engine.Slots.SetOwnMove(Move, _host.NowMs);
+        _host.Log.Info("Slots {0} begin to move", Move);
+        AskSentinels();
+    }
+
+    private void AskSentinels() => _sentinels.Ask(Stage switch { Announcing => SlotChangeKind.Begin, Deciding => SlotChangeKind.Complete, _ => SlotChangeKind.Cancel });
+
+    private void Connect()
+    {
+        _connectAt = null;
+        if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
+            _host.Machine.Network.Connect(new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new Connected(this, result)));
+        else
+            _connectAt = Now + FindTargetAgainAfterMs;
+    }
+
+    private void OnConnected(ConnectResult result)
+    {
+        if (Stage != Connecting)
+            result.Socket?.Dispose();
+        else if (result.IsConnected)
+            _attempt = new TransferAttempt(_host, Move, new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn), _state, _history, _pacer);
+        else
+            Retry(result.Error.Message);
+    }
+
+    private void Advance()
+    {
+        switch (_attempt?.Advance())
+        {
+            case AttemptResult.Delivered:
+                _state.Enter(Deciding, Now);
+                AskSentinels();
+                break;
+            case AttemptResult.Retry retry:
+                Retry(retry.Reason);
+                break;
+            case AttemptResult.GiveUp refusal:
+                GiveUp(new MoveOutcome.Failed(refusal.Reason));
+                break;
+        }
+    }
+
+    private void Retry(string reason)
+    {
+        if (_state.Progress.Failed(Now) is not { } delayMs)
+        {
+            GiveUpForLackOfProgress(reason);
+            return;
+        }
+
+        if (reason != _state.Problem)
+            _host.Log.Warning("Slots {0} move anew: {1}", Move, reason);
+        _state.Problem = reason;
+        _state.Enter(Connecting, Now);
+        CloseAttempt();
+        _host.HoldRequests(false);
+        _connectAt = Now + delayMs;
+        _pacer.TickAfter(delayMs);
+    }
+
+    private void GiveUpForLackOfProgress(string reason) => GiveUp(new MoveOutcome.Failed(
+        $"no progress for {MoveProgress.PatienceMs / 1000} s: {(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
+
+    private void GiveUp(MoveOutcome outcome)
+    {
+        // A request to complete the move may be on its way, so the slots stay held until the sentinels have decided.
+        var mayComplete = Stage == Deciding;
+        _state.GiveUp(outcome, Now);
+        if (Stage == Over)
+        {
+            Release(outcome);
+            return;
+        }
+
+        CloseAttempt();
+        if (!mayComplete)
+            _host.HoldRequests(false);
+        AskSentinels();
+    }
+
+    private void End(MoveOutcome outcome)
+    {
+        _state.End(outcome, Now);
+        _pauseMs = outcome is MoveOutcome.Succeeded ? Now - _history.HeldSince : 0;
+        Release(outcome);
+    }
+
+    /// <summary>The requests that have waited are answered first; the rest can wait for the next turn.</summary>
+    private void Release(MoveOutcome outcome)
+    {
+        _host.Engine.Slots.SetOwnMove(null, _host.NowMs);
+        _host.Later(0, () => CleanUp(outcome));
+    }
+
+    private void CleanUp(MoveOutcome outcome)
+    {
+        CloseAttempt();
+        if (outcome is MoveOutcome.Succeeded)
+            _host.Log.Info("Slots {0} have moved, {1} keys; requests for them had to wait {2} ms at the end", Move, _history.KeysSent, _pauseMs);
+        else
+            _host.Log.Warning("Slots {0} have not moved: {1}", Move, outcome.Reason);
+        _ended(this);
+    }
+
+    private void CloseAttempt()
+    {
+        _attempt?.Close();
+        _attempt = null;
+    }
+
+    private sealed record Connected(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn) => Transfer.OnConnected(Result);
+    }
+}

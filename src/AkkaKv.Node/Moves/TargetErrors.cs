@@ -1,0 +1,22 @@
+namespace AkkaKv.Node.Moves;
+
+/// <summary>Tells the errors of a move's target that another attempt would meet again from those that pass, as they do after a failover.</summary>
+internal static class TargetErrors
+{
+    private const string LoginAdvice = "check masteruser and masterauth at this node";
+
+    private static readonly (string Prefix, string Advice)[] Lasting =
+    [
+        ("OOM", "give the target more memory, or move fewer slots"),
+        ("NOPERM", "masteruser needs the rights to import slots at the target"),
+        ("NOAUTH", LoginAdvice),
+        ("WRONGPASS", LoginAdvice),
+        ("ERR AUTH", LoginAdvice),
+        ("MISCONF", "check the target's disk"),
+        ("ERR unknown command", "the target must not rename or disable the command"),
+        ("ERR DB index", "the target needs as many databases as this node"),
+    ];
+
+    /// <summary>What an operator has to do before a move can succeed; null: the error may pass by itself.</summary>
+    public static string? AdviceFor(string error) => Array.Find(Lasting, known => error.StartsWith(known.Prefix, StringComparison.Ordinal)).Advice;
+}

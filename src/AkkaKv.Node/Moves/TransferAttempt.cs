@@ -1,0 +1,271 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Slots;
+using static AkkaKv.Node.Moves.ExportStage;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used on the keyspace's turn.</summary>
+internal sealed class TransferAttempt
+{
+    private const long HoldMaxMs = 2_000;
+    private const long StartAgainAfterMs = 10;
+    private const long SnapshotAgainAfterMs = 100;
+
+    /// <summary>Time for the target's replica to catch up before writers are held for it again.</summary>
+    private const long ReplicaRestMs = 1_000;
+
+    /// <summary>Time for the target to catch up before writers are throttled, so that the move ends however fast they are.</summary>
+    private const long CatchUpMs = 200;
+    private const long ThrottleMs = 5;
+
+    private readonly MoveHost _host;
+    private readonly SlotMove _move;
+    private readonly ExportState _state;
+    private readonly TransferHistory _history;
+    private readonly TransferPacer _pacer;
+    private readonly MoveFeed _feed;
+    private TargetFacts _target = new(RoomBytes: null, HasQuorum: false);
+    private SlotSize? _size;
+    private long _catchUpSince;
+    private bool _isStartRefused;
+    private bool _isClosed;
+
+    /// <summary>Logs in at the target and asks it to begin the import.</summary>
+    public TransferAttempt(MoveHost host, SlotMove move, MoveLink link, ExportState state, TransferHistory history, TransferPacer pacer)
+    {
+        (_host, _move, _state, _history, _pacer) = (host, move, state, history, pacer);
+        _feed = new MoveFeed(host, move, link);
+        history.KeysSent = 0;
+        link.StartReceiving();
+        foreach (var login in host.Login())
+            _feed.Send(login);
+        SendStart();
+        Enter(Clearing);
+    }
+
+    /// <summary>What waits to be sent.</summary>
+    public long UnsentBytes => _feed.UnsentBytes;
+
+    private long Now => _host.Now;
+
+    /// <summary>Takes the next step if the target is ready for it. Returns null while the attempt goes on.</summary>
+    public AttemptResult? Advance()
+    {
+        // A target may say why before it hangs up.
+        if (_feed.TakeReplies() is { } error)
+            return OnError(error);
+        if (!_feed.IsUsable(out var reason))
+            return new AttemptResult.Retry(reason);
+
+        var isAnswered = _feed.Unanswered == 0;
+        return _state.Stage switch
+        {
+            Clearing when isAnswered && !_isStartRefused => AskForFacts(),
+            Checking when isAnswered => Check(),
+            Measuring => Measure(),
+            Copying or Following when _feed.IsOverrun => new AttemptResult.GiveUp("more was written to the slots than can be kept while they are copied: move fewer at a time"),
+            Copying => Copy(),
+            Following => Follow(),
+            AwaitingReplica when isAnswered => OnReplicaCount(),
+            HandingOver when isAnswered => new AttemptResult.Delivered(),
+            AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs => new AttemptResult.Retry("the target has not confirmed everything in time"),
+            _ => null,
+        };
+    }
+
+    /// <summary>Takes a piece of what this node propagates.</summary>
+    public void Append(ReadOnlySpan<byte> bytes) => _feed.Append(bytes);
+
+    /// <summary>The propagated command is complete.</summary>
+    public void EndOfCommand()
+    {
+        _feed.EndOfCommand();
+        if (_state.Stage == Following && _feed.HasWrites)
+            _pacer.RequestTurn();
+    }
+
+    /// <summary>Ends the connection and the copy.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        if (_host.Streams.Moving == this)
+            _host.Streams.Moving = null;
+        _feed.Close();
+    }
+
+    private void SendStart()
+    {
+        if (_isClosed)
+            return;
+        _isStartRefused = false;
+        _feed.Send("CLUSTER", "IMPORTSLOTS", "START", _move.Id);
+    }
+
+    private AttemptResult? OnError(string error)
+    {
+        var reason = $"the target says: {error}";
+
+        // The target has not heard of the move yet, or has something left of an earlier one.
+        if (_state.Stage == Clearing && error.StartsWith("TRYAGAIN", StringComparison.Ordinal))
+        {
+            (_state.Problem, _isStartRefused) = (reason, true);
+            _host.Later(StartAgainAfterMs, SendStart);
+            return null;
+        }
+
+        if (!_history.IsMsetRefused && error.Contains("'mset'", StringComparison.OrdinalIgnoreCase))
+        {
+            _history.IsMsetRefused = true;
+            return new AttemptResult.Retry(reason);
+        }
+
+        return TargetErrors.AdviceFor(error) is { } advice ? new AttemptResult.GiveUp($"{reason} ({advice})") : new AttemptResult.Retry(reason);
+    }
+
+    private AttemptResult? AskForFacts()
+    {
+        _feed.SendProbe();
+        _feed.Ask("INFO", "memory", "replication", "keyspace");
+        Enter(Checking);
+        return null;
+    }
+
+    private AttemptResult? Check()
+    {
+        // A user without INFO can still move slots. A full target then shows by its OOM.
+        _target = _feed.Answer.StartsWith('-') ? new TargetFacts(RoomBytes: null, _host.Quorum.IsOn) : TargetFacts.Read(_feed.Answer);
+        if (_target.Refusal(_host.Engine.Store.UsedMemory) is null)
+        {
+            BeginCopy();
+            return null;
+        }
+
+        Enter(Measuring);
+        _pacer.RequestTurn();
+        return null;
+    }
+
+    private AttemptResult.GiveUp? Measure()
+    {
+        _size ??= new SlotSize(_host.Engine.Store, _move);
+        if (_size.Continue() is not { } bytes)
+        {
+            _state.Progress.Worked(Now);
+            _pacer.RequestTurn();
+            return null;
+        }
+
+        if (_target.Refusal(bytes) is { } refusal)
+            return new AttemptResult.GiveUp(refusal);
+        BeginCopy();
+        return null;
+    }
+
+    private void BeginCopy()
+    {
+        if (!_feed.TryBeginCopy(gathersStrings: !_history.IsMsetRefused))
+        {
+            _state.Problem = "too many snapshots are in progress at this node";
+            _pacer.TickAfter(SnapshotAgainAfterMs);
+            return;
+        }
+
+        _host.Streams.Moving = this;
+        (_size, _history.HasPassedChecks) = (null, true);
+        Enter(Copying);
+        _pacer.RequestTurn();
+
+        // Resumes a CLUSTER SETSLOT that waits for the checks.
+        _host.Engine.Slots.SetOwnMove(_move, _host.NowMs);
+    }
+
+    private AttemptResult? Copy()
+    {
+        if (!_feed.HasRoom)
+            return null;
+        var isComplete = _feed.CopySome();
+        _history.KeysSent = _feed.KeyCount;
+        _state.Progress.Worked(Now);
+        _state.Progress.Reached((int)Copying, _feed.KeyCount, Now);
+        if (isComplete)
+            BeginFollowing();
+        _pacer.RequestTurn();
+        return null;
+    }
+
+    private void BeginFollowing()
+    {
+        Enter(Following);
+        _catchUpSince = Now;
+    }
+
+    private AttemptResult? Follow()
+    {
+        _feed.SendWrites();
+
+        // Passing writes on is progress only while the target gains on the writers.
+        _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
+        if (Now < _history.HandOverFrom)
+        {
+            _catchUpSince = Now;
+        }
+        else if (_feed.IsNearlyLevel)
+        {
+            HandOver();
+        }
+        else if (Now - _catchUpSince >= CatchUpMs)
+        {
+            // Writers are faster than the target: they wait every other moment.
+            _host.HoldRequests(!_host.Cluster.IsHolding);
+            _pacer.TickAfter(ThrottleMs);
+        }
+
+        return null;
+    }
+
+    private void HandOver()
+    {
+        _host.HoldRequests(true);
+        _history.HeldSince = Now;
+        _feed.SendRest();
+
+        // With a quorum the target's replies say that a majority has everything; otherwise one replica must have it, if there is one.
+        if (!_target.HasQuorum && _host.Cluster.View.Find(_move.To)?.Replicas.Any(replica => !replica.IsDown) == true)
+        {
+            _feed.Ask("WAIT", "1", "500");
+            Enter(AwaitingReplica);
+        }
+        else
+        {
+            SendEnd();
+        }
+    }
+
+    private AttemptResult? OnReplicaCount()
+    {
+        var answer = _feed.Answer.TrimEnd();
+        if (answer.StartsWith('-'))
+            return OnError(answer[1..]);
+        if (answer == ":0")
+        {
+            (_state.Problem, _history.HandOverFrom) = ("no replica of the target has confirmed the keys", Now + ReplicaRestMs);
+            BeginFollowing();
+            _host.HoldRequests(false);
+        }
+        else
+        {
+            SendEnd();
+        }
+
+        return null;
+    }
+
+    private void SendEnd()
+    {
+        _feed.Send("CLUSTER", "IMPORTSLOTS", "END", _move.Id);
+        _feed.SendProbe();
+        Enter(HandingOver);
+    }
+
+    private void Enter(ExportStage stage) => _state.Enter(stage, Now);
+}

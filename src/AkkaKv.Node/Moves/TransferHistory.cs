@@ -1,0 +1,20 @@
+namespace AkkaKv.Node.Moves;
+
+/// <summary>What the attempts of one move leave to later attempts and to the move's report. Time is monotonic milliseconds.</summary>
+internal sealed class TransferHistory
+{
+    /// <summary>Whether the target has refused MSET, which may be renamed there or not allowed to this node's user.</summary>
+    public bool IsMsetRefused { get; set; }
+
+    /// <summary>Whether the target has accepted this node's login and had room for the keys.</summary>
+    public bool HasPassedChecks { get; set; }
+
+    /// <summary>The earliest time for the handover.</summary>
+    public long HandOverFrom { get; set; }
+
+    /// <summary>When requests were last held for a handover.</summary>
+    public long HeldSince { get; set; }
+
+    /// <summary>How many keys the latest attempt has sent.</summary>
+    public long KeysSent { get; set; }
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Operations;
+
+/// <summary>INFO's text taken apart.</summary>
+public sealed class InfoLines
+{
+    private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
+
+    /// <summary>Reads the text.</summary>
+    public InfoLines(string text)
+    {
+        string section = "";
+        var lines = new List<(string Section, string Name, string Value)>();
+        foreach (string line in text.Split("\r\n"))
+        {
+            int colon = line.IndexOf(':');
+            if (line.StartsWith("# ", StringComparison.Ordinal))
+                section = line[2..];
+            else if (colon > 0 && _values.TryAdd(line[..colon], line[(colon + 1)..]))
+                lines.Add((section, line[..colon], line[(colon + 1)..]));
+        }
+        Lines = lines;
+    }
+
+    /// <summary>All lines, with the section that each stands in.</summary>
+    public IReadOnlyList<(string Section, string Name, string Value)> Lines { get; }
+
+    /// <summary>The value of a field; empty if there is no such one.</summary>
+    public string this[string name] => _values.GetValueOrDefault(name, "");
+
+    /// <summary>The value of a field as a number; 0 if it is none.</summary>
+    public double Number(string name) => NumberOf(this[name]);
+
+    /// <summary>The address that the values of two fields are.</summary>
+    public HostPort Address(string host, string port) => new(this[host], (int)Number(port));
+
+    /// <summary>The parts of a value like <c>keys=1,expires=0</c>.</summary>
+    public static Dictionary<string, string> Parts(string value) =>
+        value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
+
+    /// <summary>A number; <c>ok</c> and <c>up</c> are 1, other words 0.</summary>
+    public static double NumberOf(string value) =>
+        double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : value is "ok" or "up" ? 1 : 0;
+}

@@ -1,0 +1,20 @@
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Node.Operations;
+
+/// <summary>Has the keyspace describe itself, on its turn, which takes as long as INFO takes a client.</summary>
+internal sealed class KeyspaceInspection : IKeyspaceWork
+{
+    private readonly TaskCompletionSource<DataNodeReport> _report = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The answer.</summary>
+    public Task<DataNodeReport> Report => _report.Task;
+
+    /// <inheritdoc/>
+    public void Execute(KeyspaceTurn turn)
+    {
+        var newest = turn.Engine.SlowLog.Entries.FirstOrDefault();
+        _report.TrySetResult(new DataNodeReport(
+            turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Microseconds ?? 0));
+    }
+}

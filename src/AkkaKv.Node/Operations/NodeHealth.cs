@@ -1,0 +1,24 @@
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Operations;
+
+/// <summary>Whether a node can do its work now; whoever sends it clients wants to know.</summary>
+public static class NodeHealth
+{
+    /// <summary>Why the node is not ready, or null if it is. A sentinel is ready as soon as it answers.</summary>
+    public static string? Problem(NodeReport report)
+    {
+        if (report.Silent != RoleSet.None)
+            return "does not answer: it starts, or a script holds it up";
+        if (report.Router?.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown })
+            return $"no sentinel has said where the master {unknown} is";
+        if (report.Data is not { } data)
+            return null;
+        var info = new InfoLines(data.Info);
+        return info["loading"] != "0" ? "loads its data, or waits to hear who is master"
+            : info["quorum_problem"] is { Length: > 0 } problem ? problem
+            : info["quorum_serving"] == "0" ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
+            : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"
+            : null;
+    }
+}

@@ -1,0 +1,40 @@
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Peers;
+
+/// <summary>The other nodes of the cluster, with their roles and shards.</summary>
+/// <remarks>A restarted node has the address of its predecessor, and the cluster may report the new one before it removes the old one. The uid tells them apart.</remarks>
+internal sealed class ClusterNodes
+{
+    private readonly Dictionary<HostPort, (long Uid, string[] Roles)> _nodes = [];
+    private readonly Dictionary<HostPort, string> _shards = [];
+
+    /// <summary>The nodes that have a role.</summary>
+    public IEnumerable<HostPort> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
+
+    /// <summary>The shard that a node has announced; null if it has not.</summary>
+    public string? ShardOf(HostPort node) => _shards.GetValueOrDefault(node);
+
+    /// <summary>A node has announced its shard.</summary>
+    public void SetShard(HostPort node, string shardName) => _shards[node] = shardName;
+
+    /// <summary>A node is in the cluster. Returns false if that was known.</summary>
+    public bool Add(HostPort node, long uid, IEnumerable<string> roles)
+    {
+        if (_nodes.TryGetValue(node, out var known) && known.Uid == uid)
+            return false;
+        _nodes[node] = (uid, [.. roles]);
+
+        // Its predecessor may have been in another shard.
+        _shards.Remove(node);
+        return true;
+    }
+
+    /// <summary>A node is gone. Returns false if it was not known, or has a successor already.</summary>
+    public bool Remove(HostPort node, long uid)
+    {
+        _shards.Remove(node);
+        return _nodes.TryGetValue(node, out var known) && known.Uid == uid && _nodes.Remove(node);
+    }
+}

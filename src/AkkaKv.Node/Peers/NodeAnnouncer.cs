@@ -1,0 +1,135 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Identity;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Peers;
+
+/// <summary>Tells the sentinels what this node is, and learns the cluster's id and the other nodes' shards from their announcements.</summary>
+/// <param name="self">The part of this node's announcement that never changes.</param>
+/// <param name="local">The actors of this node.</param>
+/// <param name="members">The other nodes.</param>
+/// <param name="messenger">Reaches them.</param>
+/// <param name="memory">What the node remembers of its cluster; null for a router.</param>
+/// <param name="rejoin">Holds the node's view of the shards.</param>
+/// <param name="clock">The time.</param>
+internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterMemory? memory, RejoinMemory rejoin, IClock clock)
+{
+    /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
+    public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
+
+    private ClusterRemembered? _remembered;
+    private DataNodeStatus? _status;
+
+    /// <summary>Whether this node has begun to leave the cluster.</summary>
+    public bool IsLeaving { get; private set; }
+
+    /// <summary>This node's announcement, with the digest of its view if the cluster has shards.</summary>
+    public NodeAnnouncement Announcement
+    {
+        get
+        {
+            var current = self.Knows is null ? self : self with { Knows = rejoin.Shards.Digest };
+            return memory?.Describe(current) ?? current;
+        }
+    }
+
+    /// <summary>Announces the node for the first time.</summary>
+    public void Start()
+    {
+        ShareMemory();
+        TellSeeds(Announcement);
+    }
+
+    /// <summary>This node's own membership has changed.</summary>
+    public void OnOwnStatus(ClusterMemberStatus status) => IsLeaving |= status is not (ClusterMemberStatus.Joining or ClusterMemberStatus.Up);
+
+    /// <summary>A sentinel has joined the cluster.</summary>
+    public void Greet(HostPort sentinel)
+    {
+        messenger.Tell(sentinel, Announcement);
+        if (_status is not null)
+            messenger.Tell(sentinel, _status);
+    }
+
+    /// <summary>This node's keyspace has reported its status.</summary>
+    public void Report(DataNodeStatus status)
+    {
+        _status = status;
+        local.Sentinel?.Post(status);
+        messenger.TellRole(RoleNames.Sentinel, status);
+        TellSeeds(status);
+    }
+
+    /// <summary>Another node has announced itself. Returns false if it belongs to another cluster.</summary>
+    public bool Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        if (memory is not null)
+        {
+            memory.Hear(announcement, node, clock.MonotonicMs);
+            ShareMemory();
+
+            // The answer tells a data node the id, or that it has come to the wrong cluster. Sentinels announce themselves to each other anyway.
+            if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
+                sender.Post(Announcement);
+            if (messenger.IsForeign(node))
+                return false;
+        }
+
+        if (announcement.Knows is not null)
+            members.SetShard(node, announcement.MasterName);
+        return true;
+    }
+
+    /// <summary>To be called at the <see cref="RepeatInterval"/>. Only the sentinels are told: telling all nodes would be too much traffic in a large cluster.</summary>
+    /// <param name="ownAddress">This node's cluster port.</param>
+    public void Repeat(HostPort ownAddress)
+    {
+        if (memory is not null)
+        {
+            memory.Hear(Announcement, ownAddress, clock.MonotonicMs);
+            memory.Tick(rejoin.Shards.Map is not null, clock.MonotonicMs);
+            ShareMemory();
+
+            // The sentinel's actor may have been restarted.
+            local.Sentinel?.Post(memory.Remembered);
+        }
+
+        var announcement = Announcement;
+        messenger.TellRole(RoleNames.Sentinel, announcement);
+        TellSeeds(announcement);
+
+        // A sentinel in this process must know the shard of its data node, too.
+        if (self.Knows is not null && local.Keyspace is not null)
+            local.Sentinel?.Post(announcement);
+    }
+
+    /// <summary>Tells this node's keyspace and sentinel what has changed. A sentinel announces a new id to all at once, because they refuse its orders until then.</summary>
+    public void ShareMemory()
+    {
+        var before = _remembered;
+        if (memory?.Remembered is not { } now || now == before)
+            return;
+        _remembered = now;
+        local.Keyspace?.Post(now);
+        local.Sentinel?.Post(now);
+        if (before is null || before.ClusterId == now.ClusterId || local.Sentinel is null)
+            return;
+        var announcement = Announcement;
+        foreach (var node in members.With(RoleNames.Sentinel).Union(members.With(RoleNames.Data)))
+            messenger.Tell(node, announcement);
+    }
+
+    /// <summary>
+    /// A node that was killed becomes a member again only when all have agreed that its former process is gone, and one broken link prevents that. Its clients are back earlier, so it gets
+    /// the shards from the seed nodes meanwhile. A spare data node has no clients, and must get no shard before it is a member.
+    /// </summary>
+    private void TellSeeds(NodeMessage message)
+    {
+        var isSpare = self.Knows is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;
+        if (!isSpare && !IsLeaving && !members.With(RoleNames.Sentinel).Any())
+            messenger.TellSeeds(message);
+    }
+}

@@ -1,0 +1,44 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Identity;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Peers;
+
+/// <summary>Sends messages to the other nodes, chosen by role or by shard. A node of another cluster gets only announcements.</summary>
+internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, ClusterMemory? memory)
+{
+    /// <summary>Whether the node has announced another cluster's id.</summary>
+    public bool IsForeign(HostPort node) => memory?.Foreign.Has(node) == true;
+
+    /// <summary>Tells one node.</summary>
+    public void Tell(HostPort node, NodeMessage message)
+    {
+        if (message is NodeAnnouncement || !IsForeign(node))
+            links.At(node, ActorNames.Node).Post(message);
+    }
+
+    /// <summary>Tells the members that have a role.</summary>
+    public void TellRole(string role, NodeMessage message)
+    {
+        foreach (var node in members.With(role))
+            Tell(node, message);
+    }
+
+    /// <summary>Tells the data nodes, except those that are known to belong to another shard.</summary>
+    public void TellShard(string shardName, NodeMessage message)
+    {
+        foreach (var node in members.With(RoleNames.Data))
+        {
+            if ((members.ShardOf(node) ?? shardName) == shardName)
+                Tell(node, message);
+        }
+    }
+
+    /// <summary>Tells the seed nodes, whether they are members or not.</summary>
+    public void TellSeeds(NodeMessage message)
+    {
+        foreach (var seed in links.Seeds.Where(seed => seed != links.Self))
+            Tell(seed, message);
+    }
+}

@@ -1,0 +1,64 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Peers;
+
+/// <summary>Sends what is published at this node to the data nodes that do not get it by replication, each within its <see cref="PublishWindow"/>.</summary>
+/// <param name="links">Reaches the other nodes.</param>
+/// <param name="members">The other nodes.</param>
+/// <param name="messenger">Knows the nodes of other clusters.</param>
+/// <param name="createProbe">Creates a message that a node answers with the given position.</param>
+/// <param name="warnOfDrops">Told every second how many messages were dropped for a node, if any.</param>
+internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)
+{
+    private readonly Dictionary<HostPort, (PublishWindow Window, IMailbox Mailbox)> _targets = [];
+
+    /// <summary>A client of this node has published a message.</summary>
+    public void Publish(MessagePublished message)
+    {
+        foreach (var node in members.With(RoleNames.Data))
+        {
+            if (message.AtReplica || members.ShardOf(node) != message.ShardName)
+                Send(node, message);
+        }
+    }
+
+    /// <summary>A node has answered a probe.</summary>
+    public void Confirm(HostPort node, long position)
+    {
+        if (_targets.TryGetValue(node, out var target))
+            target.Window.Confirm(position);
+    }
+
+    /// <summary>A node has left.</summary>
+    public void Forget(HostPort node) => _targets.Remove(node);
+
+    /// <summary>To be called every second, because probes may be lost.</summary>
+    public void Tick()
+    {
+        foreach (var (node, (window, mailbox)) in _targets)
+        {
+            Probe(window, mailbox, again: true);
+            if (window.TakeDropped() is > 0 and var dropped)
+                warnOfDrops(node, dropped);
+        }
+    }
+
+    private void Send(HostPort node, MessagePublished message)
+    {
+        if (!_targets.TryGetValue(node, out var target))
+            _targets[node] = target = (new PublishWindow(), links.At(node, ActorNames.Node));
+        if (!target.Window.TrySend(message.Channel.Length + message.Payload.Length))
+            return;
+        if (!messenger.IsForeign(node))
+            target.Mailbox.Post(message);
+        Probe(target.Window, target.Mailbox, again: false);
+    }
+
+    private void Probe(PublishWindow window, IMailbox mailbox, bool again)
+    {
+        if (window.TakeProbe(again) is { } position)
+            mailbox.Post(createProbe(position));
+    }
+}

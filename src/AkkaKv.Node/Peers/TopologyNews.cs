@@ -1,0 +1,52 @@
+using AkkaKv.Network;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Identity;
+
+namespace AkkaKv.Node.Peers;
+
+/// <summary>Passes what sentinels say about shards and masters to this node's keyspace and router.</summary>
+/// <param name="self">This node.</param>
+/// <param name="local">The actors of this node.</param>
+/// <param name="memory">Refuses slot maps that contradict the node's own; null for a router.</param>
+/// <param name="rejoin">Holds the node's view of the shards.</param>
+/// <param name="settings">Needs a slot map to begin; null without a keyspace.</param>
+/// <param name="network">Compares host names.</param>
+internal sealed class TopologyNews(NodeAnnouncement self, LocalRoles local, ClusterMemory? memory, RejoinMemory rejoin, SettingsExchange? settings, INetwork network)
+{
+    private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>A sentinel has sent a slot map or shards.</summary>
+    public void OnShards(ShardsTold told, IMailbox sentinel)
+    {
+        var known = rejoin.Shards;
+        var view = (told.Map is { } map && memory?.Accept(map) != false ? known.With(map) : known).With(told.Shards);
+        if (told.IsWhole)
+            view = view.Only(told.Shards);
+        if (view != known)
+        {
+            rejoin.Shards = view;
+            local.Keyspace?.Post(view);
+            if (known.Map is null && view.Map is not null)
+                settings?.Fetch();
+            local.Router?.Post(view);
+        }
+
+        // A sentinel that lost its state counts failovers from 0 again, and this node would ignore all of its news.
+        if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
+            sentinel.Post(new ShardsTold(null, newer));
+    }
+
+    /// <summary>Tells the keyspace of its shard's master, and whether that is this node, by whatever name or address the sentinel knows it.</summary>
+    public void OnMasterChanged(MasterChanged change)
+    {
+        if (local.Keyspace is not { } keyspace || (self.Knows is not null && change.MasterName != self.MasterName))
+            return;
+        if (change.Port != self.Port)
+            keyspace.Post(new MasterHeard(change, IsSelf: false));
+        else if (change.Host == self.Host)
+            keyspace.Post(new MasterHeard(change, IsSelf: true));
+        else
+            network.AreSameHost(change.Host, self.Host, NamePatience, same => keyspace.Post(new MasterHeard(change, same)));
+    }
+}

@@ -1,0 +1,118 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Placement;
+
+/// <summary>Before a data node stops, asks the sentinels until they say that its shard can do without it. <see cref="LeaveWait"/> decides when to give up.</summary>
+internal sealed class NodeDeparture(
+    NodeSettings settings, TimeSpan timeout, SentinelVoices sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
+{
+    /// <summary>A sentinel first waits to learn which other nodes stop. That short wait is not worth a log line.</summary>
+    private const long GatherMs = 2_000;
+
+    /// <summary>How many data nodes are asked at a time, chosen at random: when a large cluster stops, all of its nodes ask.</summary>
+    private const int AskedNodesMax = 8;
+
+    /// <summary>Several nodes may be told to stop together, and each should learn of the others soon.</summary>
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
+
+    private IMailbox? _asker;
+    private LeaveWait? _wait;
+    private bool _hasWarned;
+    private bool _hasLoggedWait;
+
+    /// <summary>Whether the node was told to stop and has no verdict yet.</summary>
+    public bool IsWaiting => _asker is not null;
+
+    private long Now => machine.Clock.MonotonicMs;
+
+    /// <summary>The node was told to stop. The asker gets the verdict.</summary>
+    public void Begin(AskToLeave ask, IMailbox asker)
+    {
+        var wait = _wait = new LeaveWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
+        if (settings.IsSpare || timeout == TimeSpan.Zero)
+        {
+            asker.Post(LeaveVerdict.Go);
+            return;
+        }
+
+        _asker = asker;
+        turns.StartPeriodicTimer(nameof(NodeDeparture), TimeSpan.Zero, AskInterval, () => Ask(wait));
+    }
+
+    /// <summary>Lets the node stop.</summary>
+    public void End(LeaveVerdict verdict)
+    {
+        turns.CancelTimer(nameof(NodeDeparture));
+        _asker?.Post(verdict);
+        _asker = null;
+    }
+
+    /// <summary>Another data node gets no answer from the sentinels, and asks whether a shard remains that could take its slots.</summary>
+    public void OnAskedByDataNode(LeaveAsked asked, IMailbox asker)
+    {
+        if (_wait is null && asked.ShardName != settings.Replication.MasterName)
+            asker.Post(new LeaveAnswered(LeaveVerdict.Stay));
+    }
+
+    /// <summary>A node of another shard says that it keeps running.</summary>
+    public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
+
+    /// <summary>A sentinel has answered.</summary>
+    public void OnSentinelAnswered(LeaveVerdict verdict)
+    {
+        if (_wait is not { } wait)
+            return;
+        wait.HearSentinel(Now);
+        if (verdict == LeaveVerdict.GoForGood)
+        {
+            // The keyspace must confirm that nothing is lost; ShardAssignment gets its answer.
+            keyspace.Post(new GiveUpPlace(IsWanted: false));
+        }
+        else if (verdict != LeaveVerdict.Stay)
+        {
+            End(verdict);
+        }
+        else if (!_hasLoggedWait && IsWaiting && wait.WaitedMs(Now) > GatherMs)
+        {
+            log.Info("This node waits for the sentinels before it stops: other shards may have to take over its keys first");
+            _hasLoggedWait = true;
+        }
+    }
+
+    private void Ask(LeaveWait wait)
+    {
+        var step = wait.Next(Now);
+        if (step is LeaveStep.StopAfterTimeout or LeaveStep.StopAlone)
+        {
+            log.Warning(step == LeaveStep.StopAlone
+                ? "This node stops and keeps its place and its files: no sentinel answers, and no other shard keeps running"
+                : "This node stops, and others do not have yet what only its shard has: akkakv.leave-timeout is over. Start it again, or another one with its files");
+            End(LeaveVerdict.Go);
+            return;
+        }
+
+        if (step == LeaveStep.WarnAndAskAll && !_hasWarned)
+        {
+            log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: start the sentinels, or send a second signal to end it now");
+            _hasWarned = true;
+        }
+
+        var asked = new LeaveAsked(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
+        sentinels.TellAll(asked);
+        if (step != LeaveStep.AskSentinels)
+            AskOtherDataNodes(asked);
+    }
+
+    private void AskOtherDataNodes(LeaveAsked asked)
+    {
+        HostPort[] others = [.. links.OthersWith(RoleNames.Data)];
+        machine.Random.Shuffle(others.AsSpan());
+        foreach (var node in others.Take(AskedNodesMax))
+            links.At(node, ActorNames.Place).Post(asked);
+    }
+}

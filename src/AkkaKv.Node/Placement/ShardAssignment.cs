@@ -1,0 +1,58 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Placement;
+
+/// <summary>Carries out a data node's assignment to a shard, or its release from one.</summary>
+/// <param name="isSpare">Whether the node has no shard now.</param>
+/// <param name="departure">A node that is stopping accepts no assignment from the sentinels.</param>
+/// <param name="keyspace">Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.</param>
+/// <param name="turns">The actor's timers.</param>
+/// <param name="changed">Restarts the node with its new assignment.</param>
+internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<PlaceChange> changed)
+{
+    /// <summary>Time for the user to get the command's reply before the node restarts.</summary>
+    private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
+
+    private PlaceTold? _place;
+    private bool _isWanted;
+
+    /// <summary>A sentinel gives a spare node a shard, or releases a node from its shard.</summary>
+    public void OnTold(PlaceTold told)
+    {
+        if (!departure.IsWaiting && (told.ShardName.Length > 0) == isSpare)
+            Take(told, isWanted: false);
+    }
+
+    /// <summary>A user does the same by a command.</summary>
+    public void OnChosen(PlaceChosen chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Place, isWanted: true));
+
+    /// <summary>The keyspace has answered a <see cref="GiveUpPlace"/>.</summary>
+    public void OnGivenUp(PlaceGivenUp answer)
+    {
+        if (answer.IsDone && departure.IsWaiting)
+            departure.End(LeaveVerdict.GoForGood);
+        else if (answer.IsDone && _place is { } told)
+            Change(told);
+        else
+            _place = null;
+    }
+
+    private void Take(PlaceTold told, bool isWanted)
+    {
+        if (_place is not null)
+            return;
+        (_place, _isWanted) = (told, isWanted);
+        if (isSpare)
+            Change(told);
+        else
+            keyspace.Post(new GiveUpPlace(isWanted));
+    }
+
+    private void Change(PlaceTold told) =>
+        changed(new PlaceChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => new HostPort(node.Host, node.Port))])) { IsWanted = _isWanted });
+}

@@ -1,0 +1,237 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Network;
+using AkkaKv.Node.Durability;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// The replicas attached to this node: what each told about itself, what its PSYNC gets, and the actors that feed them. Everything runs
+/// on the keyspace's turn.
+/// </summary>
+internal sealed class AttachedReplicas
+{
+    private readonly ReplicationHistory _history;
+    private readonly string _directory;
+    private readonly ReplicationContext _context;
+    private readonly ShardQuorum? _quorum;
+    private readonly ConditionalWeakTable<ClientSession, ReplicaHandshake> _handshakes = [];
+    private readonly Dictionary<long, AttachedReplica> _replicas = [];
+
+    private ReplicaSettings _settings;
+    private long _wokenAt;
+
+    /// <param name="context">The node.</param>
+    /// <param name="history">What the replicas replicate.</param>
+    /// <param name="quorum">Counts their confirmations; null: nothing does.</param>
+    /// <param name="settings">The rules for their links.</param>
+    /// <param name="fullSync">The rules for full resynchronisations.</param>
+    /// <param name="directory">Where temporary files may be.</param>
+    /// <param name="streamDatabase">Returns the database that the stream has selected behind a snapshot that begins now.</param>
+    public AttachedReplicas(
+        ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Func<int> streamDatabase)
+    {
+        (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
+        FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
+    }
+
+    /// <summary>The rules for the links of replicas, those that are attached already included.</summary>
+    public ReplicaSettings Settings
+    {
+        get => _settings;
+        set
+        {
+            _settings = value;
+            foreach (var replica in _replicas.Values)
+                replica.Feed.Change(value);
+        }
+    }
+
+    /// <summary>What was given to the sockets of replicas.</summary>
+    public TrafficCounters Traffic { get; } = new();
+
+    /// <summary>The full resynchronisations that are under way or waited for.</summary>
+    public FullSyncs FullSyncs { get; }
+
+    /// <summary>The attached replicas as INFO shows them.</summary>
+    public ReplicaRoster Roster { get; } = new();
+
+    /// <summary>Full resynchronisations asked for.</summary>
+    public long FullSyncCount { get; private set; }
+
+    /// <summary>Partial resynchronisations granted.</summary>
+    public long PartialSyncs { get; private set; }
+
+    /// <summary>Partial resynchronisations asked for and not granted.</summary>
+    public long RefusedPartialSyncs { get; private set; }
+
+    private long Now => _context.MonotonicMs;
+
+    private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);
+
+    /// <summary>What the session's client told about itself as a replica.</summary>
+    public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);
+
+    /// <summary>Takes the connection over and gives it what it asked for: the rest of the stream, or everything.</summary>
+    /// <param name="session">The session of the replica's connection.</param>
+    /// <param name="asked">The history that the replica has; none for nothing.</param>
+    /// <param name="offset">How much of it the replica has.</param>
+    /// <param name="isOldForm">True for SYNC.</param>
+    /// <param name="isTakeover">The replica was the master, and has asked this node to take its place: it has everything, and comes again when there is a lease.</param>
+    public void Begin(ClientSession session, ReplicationId asked, long offset, bool isOldForm, bool isTakeover = false)
+    {
+        var handshake = Handshake(session);
+
+        // Whoever made it follow this node was mistaken, and it would lose what it has.
+        if (_context.Engine.Cluster is { ShardName: { Length: > 0 } own } && handshake.ShardName.Length > 0 && handshake.ShardName != own)
+        {
+            session.Reply.Error($"ERR This node belongs to {own}, and the replica to {handshake.ShardName}");
+            return;
+        }
+
+        if (_quorum?.Refuses(handshake, handshake.Decide(_history.Decide(asked, offset), SeedMark)) is { } refusal && !isTakeover)
+        {
+            session.Reply.Error(refusal);
+            return;
+        }
+
+        var connection = (IReplicaConnection)session.Host;
+        connection.CountMemoryIn(Traffic);
+        connection.Send(session.Output);
+        if (_quorum is not { IsOn: true })
+            _history.StartBacklog(_context.NewId());
+
+        // Once more: the stream may have begun only now, or have got a mark.
+        var decision = handshake.Decide(_history.Decide(asked, offset), SeedMark);
+        _history.Tell();
+        session.Kind = SessionKind.Replica;
+        Count(decision, asked);
+        Log(Name(session), decision);
+        var feed = new ReplicaFeed(
+            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic);
+        var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
+        var replica = new AttachedReplica(feed, actor);
+        _replicas.Add(session.Id, replica);
+        _quorum?.Attached(session.Id, handshake);
+        Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
+        if (decision.IsContinue)
+            BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+        else
+            FullSyncs.Ask(feed);
+    }
+
+    /// <summary>Gives the replica its place in the stream, after <paramref name="offset"/>, and lets its actor begin.</summary>
+    public void BeginFeed(AttachedReplica replica, ReplicaInput.Decided decided, long offset)
+    {
+        replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
+        replica.Actor.Post(new ReplicaMessage.Begin(decided, replica.Feed.Cursor));
+    }
+
+    /// <summary>The attached replica of that number, or null.</summary>
+    public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
+
+    /// <summary>REPLCONF ACK.</summary>
+    public void Acknowledge(ClientSession session, long offset)
+    {
+        if (!_replicas.TryGetValue(session.Id, out var replica))
+            return;
+        Roster.Acknowledge(session.Id, offset, Now);
+        _quorum?.Acknowledged(session.Id, offset);
+        replica.Actor.Post(new ReplicaMessage.Acked(offset));
+    }
+
+    /// <summary>REPLCONF ACK … FACK.</summary>
+    public void AcknowledgeFsync(ClientSession session, long offset) => Roster.AcknowledgeFsync(session.Id, offset);
+
+    /// <summary>Shows how far a replica is.</summary>
+    public void ChangeState(ReplicaFeed feed, ReplicaState state)
+    {
+        Roster.Change(feed.Number, state, Now);
+        if (state == ReplicaState.Online)
+            _context.Engine.Events.ReplicaAttached();
+        if (state == ReplicaState.Online)
+            _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
+    }
+
+    /// <summary>The connection of a replica is gone.</summary>
+    public void End(ClientSession session)
+    {
+        Roster.Remove(session.Id);
+        _quorum?.Detached(session.Id);
+        FullSyncs.Leave(session.Id);
+        if (_replicas.Remove(session.Id, out var replica))
+            replica.Actor.Stop();
+    }
+
+    /// <summary>Disconnects all: they must learn of a new history.</summary>
+    public void DropAll()
+    {
+        foreach (var replica in _replicas.Values)
+            replica.Feed.Connection.Close();
+    }
+
+    /// <summary>Nothing of the feed is used any more.</summary>
+    public void Release(ReplicaFeed feed)
+    {
+        if (feed.Cursor is { } cursor)
+            _history.Buffer.Release(cursor);
+    }
+
+    /// <summary>Lets the replicas have what was appended since the last time.</summary>
+    public void WakeAll()
+    {
+        if (_wokenAt == _history.Offset)
+            return;
+        _wokenAt = _history.Offset;
+        foreach (var replica in _replicas.Values)
+        {
+            if (replica.Feed.TryWake())
+                replica.Actor.Post(ReplicaMessage.Wake.Instance);
+        }
+    }
+
+    private void Count(SyncDecision decision, ReplicationId asked)
+    {
+        if (decision.IsContinue)
+        {
+            PartialSyncs++;
+            return;
+        }
+
+        FullSyncCount++;
+        if (!asked.IsNone)
+            RefusedPartialSyncs++;
+    }
+
+    private void Log(string replica, SyncDecision decision)
+    {
+        if (decision.IsContinue)
+            _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica, _history.Offset - decision.Offset, decision.Offset + 1);
+        else
+            _context.Log.Info("Full resync requested by replica {0} ({1})", replica, decision.Reason);
+    }
+
+    private string Name(ClientSession session)
+    {
+        var handshake = Handshake(session);
+        return $"{Address(handshake, (IReplicaConnection)session.Host)}:{handshake.ListeningPort}";
+    }
+
+    /// <summary>The name of the actor that serves a replica. The zone of a link-local IPv6 address begins with a sign that names may not contain.</summary>
+    internal static string ActorName(IPEndPoint replica, long number) => $"replica-{replica.Address}:{replica.Port}-{number}".Replace('%', '-');
+
+    private static string Address(ReplicaHandshake handshake, IReplicaConnection connection)
+    {
+        if (handshake.IpAddress.Length > 0)
+            return handshake.IpAddress;
+        if (connection.IsUnix)
+            return IReplicaConnection.UnixName;
+        var address = connection.RemoteEndPoint.Address;
+        return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+    }
+}

@@ -1,0 +1,43 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// The commands of the master's stream that could not be executed here, because they are unknown (the master is a newer server) or because they failed. Since then the data may differ from the
+/// master's, until they come anew.
+/// </summary>
+internal sealed class FailedCommands(ReplicationContext context)
+{
+    /// <summary>Between two lines of the log: a stream can have many such commands.</summary>
+    private const long LineIntervalMs = 10_000;
+
+    private const int NameLengthMax = 64;
+
+    private long _count;
+    private long _unsaid;
+    private long _saidAtMs = long.MinValue / 2;
+
+    /// <summary>Whether there was one since the data came from the master.</summary>
+    public bool Any => _count > 0;
+
+    /// <summary>One more.</summary>
+    public void Add(in Arguments request, ReplyWriter reply, long nowMs)
+    {
+        _count++;
+        _unsaid++;
+        context.Engine.Statistics.UnexpectedErrorReplies++;
+        if (Math.Abs(nowMs - _saidAtMs) < LineIntervalMs)
+            return;
+        var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
+        context.Log.Warning(
+            "The master's command '{0}' {1}; that makes {2} since the last such line. The data here may differ from the master's until the next full resynchronisation",
+            name,
+            context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
+            _unsaid);
+        (_saidAtMs, _unsaid) = (nowMs, 0);
+    }
+
+    /// <summary>The data are the master's again, or nobody's but this node's.</summary>
+    public void Forget() => _count = 0;
+}

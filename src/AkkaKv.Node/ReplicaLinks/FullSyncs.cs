@@ -1,0 +1,167 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> on the keyspace's turn, takes the snapshots and hands
+/// their pieces to the actors of the replicas.
+/// </summary>
+internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
+{
+    private readonly FullSyncQueue _queue = new(settings);
+    private readonly Queue<FullSyncEffect> _due = new();
+    private readonly List<FullSyncEffect> _outbox = [];
+
+    private SnapshotDump? _snapshot;
+    private bool _isPerforming;
+
+    /// <summary>The rules, which may change at any time.</summary>
+    public FullSyncSettings Settings
+    {
+        get => _queue.Settings;
+        set => _queue.Settings = value;
+    }
+
+    private long Now => context.MonotonicMs;
+
+    /// <summary>
+    /// A replica needs everything. One that does not understand end marks must be told the length first, and one that wants only a part shares it with
+    /// nobody: they have a snapshot alone.
+    /// </summary>
+    public void Ask(ReplicaFeed feed)
+    {
+        var handshake = feed.Session.Handshake;
+        _queue.Ask(Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox);
+        Perform();
+    }
+
+    /// <summary>The replica can take the next piece.</summary>
+    public void Ready(ReplicaFeed feed)
+    {
+        _queue.Ready(Now, feed.Number, _outbox);
+        Perform();
+    }
+
+    /// <summary>The replica is gone.</summary>
+    public void Leave(long number)
+    {
+        _queue.Leave(Now, number, _outbox);
+        Perform();
+    }
+
+    /// <summary>To be called several times a second.</summary>
+    public void Cron()
+    {
+        if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
+            return;
+        _queue.Tick(Now, context.Engine.Store.SnapshotMemory, _outbox);
+        Perform();
+    }
+
+    /// <summary>A snapshot that nobody wants any more comes a little nearer to its end. The rest is told from another thread, so that requests go first.</summary>
+    public void Clear(SnapshotDump snapshot)
+    {
+        if (!snapshot.Clear())
+            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaWork.ClearSnapshot(replicas, snapshot)));
+    }
+
+    /// <summary>Performs effects in their order; what performing one leads to comes behind what is due already.</summary>
+    private void Perform()
+    {
+        foreach (var effect in _outbox)
+            _due.Enqueue(effect);
+        _outbox.Clear();
+        if (_isPerforming)
+            return;
+        _isPerforming = true;
+        while (_due.TryDequeue(out var effect))
+            Perform(effect);
+        _isPerforming = false;
+    }
+
+    private void Perform(FullSyncEffect effect)
+    {
+        switch (effect)
+        {
+            case FullSyncEffect.Begin begin:
+                Begin(begin.Replicas);
+                break;
+            case FullSyncEffect.WritePiece write:
+                WritePiece(write.Replicas);
+                break;
+            case FullSyncEffect.Drop drop when replicas.Find(drop.Replica)?.Feed is { } feed:
+                context.Log.Warning("Connection with replica {0} closed: {1}", feed.Connection.PeerName, drop.Reason);
+                feed.Connection.Close();
+                break;
+            case FullSyncEffect.Abandon when _snapshot is { } unwanted:
+                _snapshot = null;
+                unwanted.Abandon();
+                Clear(unwanted);
+                break;
+        }
+    }
+
+    /// <summary>The whole keyspace as of now, at the offset of now; the stream continues from there with a database of its own.</summary>
+    private void Begin(IReadOnlyList<long> numbers)
+    {
+        var engine = context.Engine;
+        if (engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
+            _queue.BeginFailed(Now);
+            return;
+        }
+
+        // Who wants a part of it is alone.
+        var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
+        if (handshake is { ExcludesData: true })
+            snapshot.Abandon();
+        engine.Propagation.ForgetSelectedDatabase();
+        var preamble = new RdbPreamble(
+            RdbPreamble.CompatibleVersion,
+            engine.Server.UnixTimeMicroseconds / 1_000_000,
+            engine.Store.UsedMemory,
+            new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
+        {
+            FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
+        };
+        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000) }, context.Machine.Clock, context.Machine.Workers);
+        context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
+        var decided = new ReplicaInput.Decided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
+        foreach (var number in numbers)
+        {
+            if (replicas.Find(number) is { } replica)
+                replicas.BeginFeed(replica, decided, history.Offset);
+        }
+    }
+
+    private void WritePiece(IReadOnlyList<long> numbers)
+    {
+        var snapshot = _snapshot!;
+        var piece = snapshot.WritePiece();
+        for (var index = 0; index < numbers.Count; index++)
+        {
+            var isLastReader = index == numbers.Count - 1;
+            replicas.Find(numbers[index])?.Actor.Post(new ReplicaMessage.Piece(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
+        }
+
+        if (snapshot.IsComplete)
+        {
+            _snapshot = null;
+            Clear(snapshot);
+        }
+
+        _queue.Written(Now, snapshot.IsComplete, _outbox);
+        Perform();
+    }
+
+    private static OutputBuffer Copy(OutputBuffer piece)
+    {
+        var copy = new OutputBuffer();
+        foreach (var segment in piece)
+            copy.Write(segment.Span);
+        return copy;
+    }
+}

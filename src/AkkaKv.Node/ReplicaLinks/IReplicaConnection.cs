@@ -1,0 +1,39 @@
+using System.Net;
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>The connection of a replica, as the actor that feeds it sees it. Every member may be used from any thread.</summary>
+internal interface IReplicaConnection
+{
+    /// <summary>Where the replica connects from.</summary>
+    IPEndPoint RemoteEndPoint { get; }
+
+    /// <summary>Whether it comes by a Unix socket, as <c>redis-cli --rdb</c> may, and has no address.</summary>
+    bool IsUnix { get; }
+
+    /// <summary>The replica's address in the log.</summary>
+    string PeerName => IsUnix ? UnixName : RemoteEndPoint.ToString();
+
+    /// <summary>What Redis shows as the address of a replica that comes by a Unix socket.</summary>
+    const string UnixName = "/unixsocket";
+
+    /// <summary>Bytes that the network has not taken yet.</summary>
+    long UnsentBytes { get; }
+
+    /// <summary>Raised on the sending thread whenever the network has taken everything.</summary>
+    event Action? Drained;
+
+    /// <summary>What its buffers hold is counted there from now on, and no longer as a client's.</summary>
+    void CountMemoryIn(TrafficCounters other);
+
+    /// <summary>Queues everything in <paramref name="output"/>, which is empty afterwards.</summary>
+    void Send(OutputBuffer output);
+
+    /// <summary>Closes once everything queued was sent.</summary>
+    void CloseWhenSent();
+
+    /// <summary>Closes at once.</summary>
+    void Close();
+}

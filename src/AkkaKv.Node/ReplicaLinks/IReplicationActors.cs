@@ -1,0 +1,21 @@
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Starts the keyspace's child actors, which move the bytes of replication beside it. Used on the keyspace's turn.</summary>
+internal interface IReplicationActors
+{
+    /// <summary>Their parent. Any thread may use it.</summary>
+    IMailbox Keyspace { get; }
+
+    /// <summary>Starts the actor of the link to the master, which runs as long as the keyspace does.</summary>
+    IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore);
+
+    /// <summary>Starts the actor that feeds a replica.</summary>
+    IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore);
+}
+
+/// <summary>The actor that feeds a replica, as the keyspace sees it.</summary>
+internal interface IReplicaMailbox : IMailbox
+{
+    /// <summary>Stops the actor, which closes the replica's connection.</summary>
+    void Stop();
+}

@@ -1,0 +1,65 @@
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Identity;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>How this node connects to a master and introduces itself there. Used on the keyspace's turn, except <see cref="OutgoingTls"/> and <see cref="Credentials"/>.</summary>
+internal sealed class MasterAccess(ReplicationSettings settings, GatewaySettings gateway, TlsContext tls, ClusterGuard guard, IRandomSource random)
+{
+    private volatile ReplicationSettings _settings = settings;
+    private GatewaySettings _gateway = gateway;
+
+    /// <summary>The settings, with the changes of CONFIG SET.</summary>
+    public ReplicationSettings Settings
+    {
+        get => _settings;
+        set => _settings = value;
+    }
+
+    /// <summary>The master that an operator has named. It may belong to another cluster, as when data are copied from one to the other.</summary>
+    public (string Host, int Port)? ChosenByOperator { get; set; }
+
+    /// <summary>The certificates for connections to other servers (tls-replication); null: no TLS.</summary>
+    public TlsContext? OutgoingTls => _settings.Tls ? tls : null;
+
+    /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
+    public (string User, string Password) Credentials => (_settings.MasterUser, _settings.MasterPassword);
+
+    /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
+    public string? UseTls(bool isOn)
+    {
+        if (isOn && !tls.Settings.TrustsSomebody)
+            return "Unable to update TLS configuration: no authority is given that the master could be verified by (tls-ca-cert-file)";
+        _settings = _settings with { Tls = isOn };
+        _gateway = _gateway with { TellsTlsPort = isOn };
+        return null;
+    }
+
+    /// <summary>The settings of a link to this master, which replaces the previous one.</summary>
+    public UpstreamSettings BeginLink(string host, int port, TakeoverRequest takeover)
+    {
+        if (ChosenByOperator != (host, port))
+            ChosenByOperator = null;
+        return Introduce(new UpstreamSettings(
+            host,
+            port,
+            _gateway.ReachablePort,
+            User: _settings.MasterUser,
+            Password: _settings.MasterPassword,
+            TimeoutMs: (long)_settings.Timeout.TotalMilliseconds,
+            RetrySpread: random.NextDouble() / 2,
+            Takeover: takeover));
+    }
+
+    /// <summary>Sets the link's source address, and the cluster and address that this replica announces.</summary>
+    public UpstreamSettings Introduce(UpstreamSettings link) => link with
+    {
+        ClusterId = ChosenByOperator is null ? guard.ClusterId : "",
+        SourceAddress = _settings.SourceAddress,
+        ListeningPort = _settings.AnnouncePort != 0 ? _settings.AnnouncePort : _gateway.ReachablePort,
+        AnnouncedAddress = _settings.AnnounceHost.Length > 0 ? _settings.AnnounceHost : _gateway.AnnounceHost,
+    };
+}

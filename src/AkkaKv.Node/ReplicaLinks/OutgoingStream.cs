@@ -1,0 +1,88 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>What a node does to its replication stream besides writes: pings, requests for confirmations, a new history after a divergence, and the end. Used on the keyspace's turn.</summary>
+internal sealed class OutgoingStream(ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamUpkeep upkeep)
+{
+    private const long CronPeriodMs = 1000;
+
+    private readonly List<UpkeepEffect> _effects = [];
+
+    private bool _acksWanted;
+    private bool _hasDiverged;
+    private long? _end;
+    private long _upkeptAt;
+
+    /// <summary>Whether a request for confirmations waits to be appended.</summary>
+    public bool WantsAcknowledgements => _acksWanted && _end is null;
+
+    /// <summary>Whether the stream has ended, and a replica of this master has yet to confirm all of it.</summary>
+    public bool LeavesBehind => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
+
+    /// <summary>Has the replicas asked for confirmations when the turn ends.</summary>
+    public void RequestAcknowledgements() => _acksWanted = true;
+
+    /// <summary>Appends the request that <see cref="WantsAcknowledgements"/> tells of.</summary>
+    public void AskReplicas()
+    {
+        _acksWanted = false;
+        if (!master.IsFollowing && quorum.MayAppend)
+            history.Buffer.Append(StreamCommands.GetAck);
+    }
+
+    /// <summary>The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.</summary>
+    public void End()
+    {
+        if (_end is not null)
+            return;
+        _end = history.Offset;
+
+        // Asking is faster than waiting for the replicas' periodic confirmations.
+        if (LeavesBehind && quorum.MayAppend)
+            history.Buffer.Append(StreamCommands.GetAck);
+    }
+
+    /// <summary>The node does not stop after all.</summary>
+    public void Resume() => _end = null;
+
+    /// <summary>The data are no longer what the stream made of them.</summary>
+    public void Diverged()
+    {
+        _hasDiverged = true;
+        if (master.IsFollowing)
+            master.Session.Diverge();
+    }
+
+    /// <summary>After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.</summary>
+    public void StartAnewIfDiverged()
+    {
+        if (!_hasDiverged)
+            return;
+        _hasDiverged = false;
+        context.Log.Warning("A command got no memory after it may have changed something: replicas are resynchronised");
+        history.StartAnew(context.NewId());
+        context.Engine.Propagation.ForgetSelectedDatabase();
+        replicas.DropAll();
+    }
+
+    /// <summary>To be called several times a second while the offset may move: pings the replicas and trims the backlog.</summary>
+    public void Cron()
+    {
+        var now = context.MonotonicMs;
+        if (now - _upkeptAt < CronPeriodMs || _end is not null)
+            return;
+        _upkeptAt = now;
+        history.Buffer.Trim();
+        _effects.Clear();
+        upkeep.Step(now, !master.IsFollowing, replicas.Roster.Count, history.Buffer.IsActive, _effects);
+        foreach (var effect in _effects)
+        {
+            if (effect == UpkeepEffect.AppendPing)
+                history.Buffer.Append(StreamCommands.Ping);
+            else if (!quorum.IsOn)
+                history.StopBacklog(context.NewId());
+        }
+    }
+}

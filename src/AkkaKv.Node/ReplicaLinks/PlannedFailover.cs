@@ -1,0 +1,102 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
+internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role, OutgoingStream stream, IReplicationListener listener)
+{
+    private readonly FailoverCoordinator _core = new();
+    private readonly List<FailoverEffect> _outbox = [];
+
+    private bool _mayAskOnce;
+
+    /// <summary>How far it is.</summary>
+    public PlannedFailoverState State => _core.State;
+
+    /// <summary>Whether one is under way.</summary>
+    public bool IsUnderWay => _core.IsUnderWay;
+
+    private long Now => context.MonotonicMs;
+
+    /// <summary>FAILOVER; returns an error's text, or null.</summary>
+    public string? Begin(FailoverRequest request, bool isReplica)
+    {
+        var error = _core.Request(Now, request, isReplica, roster, _outbox);
+        Perform();
+        return error;
+    }
+
+    /// <summary>FAILOVER ABORT; returns an error's text, or null.</summary>
+    public string? Abort()
+    {
+        var error = _core.Abort(_outbox);
+        Perform();
+        return error;
+    }
+
+    /// <summary>REPLICAOF by whoever may overrule a failover.</summary>
+    public void Drop()
+    {
+        _core.Drop(_outbox);
+        Perform();
+    }
+
+    /// <summary>The target has taken over, or refuses.</summary>
+    public void Answered(bool accepted)
+    {
+        _core.Answered(accepted, _outbox);
+        Perform();
+    }
+
+    /// <summary>Looks how far the replicas are. Costs nothing while no failover is under way.</summary>
+    public void Watch()
+    {
+        if (_core.State != PlannedFailoverState.WaitsForSync)
+            return;
+        _core.Watch(Now, history.Offset, roster, listener.OwesAnswers, _outbox);
+        Perform();
+    }
+
+    /// <summary>
+    /// Whether the stream may get a request for confirmations, which moves the offset: once at the beginning, so that no second has to pass until
+    /// the replicas tell by themselves, and not while they are waited for.
+    /// </summary>
+    public bool MayAskForConfirmation()
+    {
+        if (!IsUnderWay)
+            return true;
+        var may = _mayAskOnce;
+        _mayAskOnce = false;
+        return may;
+    }
+
+    private void Perform()
+    {
+        foreach (var effect in _outbox.ToArray())
+        {
+            switch (effect)
+            {
+                case FailoverEffect.PauseWrites:
+                    context.Engine.Pause.IsForFailover = true;
+                    _mayAskOnce = true;
+                    stream.RequestAcknowledgements();
+                    break;
+                case FailoverEffect.ResumeWrites:
+                    context.Engine.Pause.IsForFailover = false;
+                    role.NoteChange();
+                    break;
+                case FailoverEffect.FollowTarget target:
+                    role.Follow(target.Host, target.Port, target.Takeover);
+                    break;
+                case FailoverEffect.TakeRoleBack:
+                    role.Promote();
+                    break;
+                case FailoverEffect.Announce announce:
+                    context.Log.Info("{0}", announce.Text);
+                    break;
+            }
+        }
+
+        _outbox.Clear();
+    }
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// One attached replica as the keyspace and the replica's actor share it: the session is used by the actor, the place in the stream is released by
+/// the keyspace, the rest is for both.
+/// </summary>
+internal sealed class ReplicaFeed(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
+{
+    private int _isAwake;
+
+    /// <summary>The number of the replica's client session.</summary>
+    public long Number { get; } = number;
+
+    public IReplicaConnection Connection { get; } = connection;
+
+    public ReplicaSession Session { get; } = session;
+
+    /// <summary>The replica's place in the stream, once it has one; the actor was told of it with <see cref="ReplicaMessage.Begin"/>. Belongs to the keyspace.</summary>
+    public ReplicationCursor? Cursor { get; set; }
+
+    /// <summary>Forty random characters that end the snapshot.</summary>
+    public string EndMark { get; } = endMark;
+
+    /// <summary>Other rules hold from now on.</summary>
+    public void Change(ReplicaSettings settings)
+    {
+        Session.Settings = settings;
+        if (Cursor is { } cursor)
+            cursor.LagMax = settings.LagHardMax;
+    }
+
+    /// <summary>The stream has grown. Returns whether the actor must be told: only once until it has looked.</summary>
+    public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
+
+    /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
+    public void Send(OutputBuffer output)
+    {
+        for (var left = output.Length; left > 0; left -= int.MaxValue)
+            traffic.AddSent((int)Math.Min(left, int.MaxValue));
+        Connection.Send(output);
+    }
+
+    /// <summary>The actor is about to look.</summary>
+    public void Look() => Volatile.Write(ref _isAwake, 0);
+}
+
+/// <summary>A replica and the actor that feeds it.</summary>
+internal sealed record AttachedReplica(ReplicaFeed Feed, IReplicaMailbox Actor);

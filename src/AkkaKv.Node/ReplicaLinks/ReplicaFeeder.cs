@@ -1,0 +1,299 @@
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Feeds one attached replica, first with the snapshot if it needs one, then with the stream from
+/// its own place in it. It runs beside the keyspace, asks it for the next piece of the snapshot when the network can take more, and hands the
+/// network more of the stream only when that has taken the last piece; so a replica that reads slowly or not at all holds up nobody.
+/// </summary>
+internal sealed class ReplicaFeeder
+{
+    /// <summary>Bytes handed to the network at a time.</summary>
+    private const int PieceMax = 256 * 1024;
+
+    /// <summary>Unsent bytes from which on no more of the snapshot is asked for until the network has taken them.</summary>
+    private const int UnsentMax = 4 * 1024 * 1024;
+
+    private readonly Machine _machine;
+    private readonly ReplicaFeed _feed;
+    private readonly string _directory;
+    private readonly AttachedReplicas _replicas;
+    private readonly IMailbox _keyspace;
+    private readonly ILinkActor _actor;
+    private readonly OutputBuffer _output = new();
+    private readonly List<ArraySegment<byte>> _segments = [];
+    private ReplicationCursor? _cursor;
+    private int _awaitsDrain;
+    private SnapshotSpool? _spool;
+    private bool _sendsSnapshot;
+    private bool _awaitsPiece;
+    private bool _hasLastPiece;
+    private bool _streams;
+    private long _snapshotBytes;
+    private long _takenBefore;
+
+    /// <param name="feed">What to feed the replica with.</param>
+    /// <param name="replicas">The keyspace's side, which is reached only by messages.</param>
+    /// <param name="directory">Where temporary files may be.</param>
+    /// <param name="context">The node.</param>
+    /// <param name="actor">The actor that runs this.</param>
+    public ReplicaFeeder(ReplicaFeed feed, AttachedReplicas replicas, string directory, ReplicationContext context, ILinkActor actor) =>
+        (_feed, _replicas, _directory, _machine, _keyspace, _actor) = (feed, replicas, directory, context.Machine, context.Actors.Keyspace, actor);
+
+    /// <summary>The actor has started.</summary>
+    public void Start()
+    {
+        _feed.Connection.Drained += PostDrained;
+        Step(ReplicaInput.Waits.Instance);
+        ArmTimer();
+    }
+
+    /// <summary>The actor has stopped.</summary>
+    public void Stop()
+    {
+        _feed.Connection.Drained -= PostDrained;
+        _feed.Connection.Close();
+        _spool?.Dispose();
+        _keyspace.Post(new ReplicaWork.Stopped(_replicas, _feed));
+    }
+
+    /// <summary>Handles a message of the actor.</summary>
+    public void Handle(ReplicaMessage message)
+    {
+        switch (message)
+        {
+            case ReplicaMessage.Wake:
+                OnWake();
+                break;
+            case ReplicaMessage.Acked acked:
+                Step(new ReplicaInput.Acked(acked.Offset));
+                break;
+            case ReplicaMessage.Begin begin:
+                OnBegin(begin);
+                break;
+            case ReplicaMessage.Piece piece:
+                OnPiece(piece);
+                break;
+            case ReplicaMessage.Drained:
+                OnDrained();
+                break;
+            case ReplicaMessage.Tick:
+                OnTick();
+                break;
+        }
+    }
+
+    /// <summary>Runs on the sending thread.</summary>
+    private void PostDrained()
+    {
+        if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
+            _actor.Mailbox.Post(ReplicaMessage.Drained.Instance);
+    }
+
+    private void OnBegin(ReplicaMessage.Begin begin)
+    {
+        _cursor = begin.Cursor;
+        Step(begin.Decided);
+        if (!begin.Decided.Decision.IsContinue)
+            BeginSnapshot();
+        ArmTimer();
+    }
+
+    private void OnWake()
+    {
+        _feed.Look();
+        Pump();
+    }
+
+    private void OnDrained()
+    {
+        if (_sendsSnapshot)
+            ContinueSnapshot();
+        Pump();
+    }
+
+    /// <summary>A replica that does not understand end marks must be told the length first, so it gets the snapshot when that is complete.</summary>
+    private void BeginSnapshot()
+    {
+        if (_feed.Session.Handshake.UnderstandsEndMark)
+        {
+            Step(new ReplicaInput.SnapshotReady(null, _feed.EndMark));
+            return;
+        }
+
+        if (Spools(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
+            AskForPiece();
+    }
+
+    private void OnPiece(ReplicaMessage.Piece piece)
+    {
+        _awaitsPiece = false;
+        _hasLastPiece = piece.IsLast;
+        _snapshotBytes += piece.Bytes.Length;
+        if (_spool is { } spool)
+        {
+            if (!Spools(() => spool.Write(piece.Bytes)))
+                return;
+            if (_hasLastPiece)
+                Step(new ReplicaInput.SnapshotReady(spool.Length, _feed.EndMark));
+            else
+                AskForPiece();
+            return;
+        }
+
+        _feed.Send(piece.Bytes);
+        ContinueSnapshot();
+    }
+
+    private void ContinueSnapshot()
+    {
+        if (_awaitsPiece)
+            return;
+        if (!_hasLastPiece)
+        {
+            if (TakesMore())
+                AskForPiece();
+            return;
+        }
+
+        while (_spool is { IsAtEnd: false } spool)
+        {
+            if (!TakesMore() || !Spools(() => spool.ReadTo(_output)))
+                return;
+            _feed.Send(_output);
+        }
+
+        if (WaitsForNetwork())
+            return;
+        _sendsSnapshot = false;
+        Step(ReplicaInput.SnapshotSent.Instance);
+    }
+
+    /// <summary>Whether more of the snapshot should be given to the network; if not, it will say when.</summary>
+    private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
+
+    /// <summary>Does something with the spooled snapshot. False if the disk does not let it: then the replica has to come again.</summary>
+    private bool Spools(Action act)
+    {
+        try
+        {
+            act();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _actor.Log.Error("No snapshot for replica {0}, which must be told the length first: {1}", _feed.Connection.PeerName, e.Message);
+            _sendsSnapshot = false;
+            _feed.Connection.Close();
+            return false;
+        }
+    }
+
+    private void AskForPiece()
+    {
+        // Other threads get the processor here, where nobody waits for this one. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every client would wait
+        // for milliseconds.
+        _actor.YieldProcessor();
+        _awaitsPiece = true;
+        _keyspace.Post(new ReplicaWork.NextPiece(_replicas, _feed));
+    }
+
+    private void OnTick()
+    {
+        var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
+        if (_sendsSnapshot && taken > _takenBefore)
+            Step(ReplicaInput.Progressed.Instance);
+        _takenBefore = taken;
+        Step(new ReplicaInput.Tick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
+        Pump();
+        ArmTimer();
+    }
+
+    private void ArmTimer()
+    {
+        var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
+        if (_feed.Session.State != ReplicaState.Closed)
+            _actor.StartTimer(ReplicaMessage.Tick.Instance, TimeSpan.FromMilliseconds(delayMs));
+    }
+
+    private void Step(ReplicaInput input)
+    {
+        List<ReplicaEffect> outbox = [];
+        _feed.Session.Step(_machine.Clock.MonotonicMs, input, outbox);
+        foreach (var effect in outbox)
+            Perform(effect);
+    }
+
+    private void Perform(ReplicaEffect effect)
+    {
+        switch (effect)
+        {
+            case ReplicaEffect.Send send:
+                _output.Write(send.Bytes.Span);
+                _feed.Send(_output);
+                break;
+            case ReplicaEffect.SendSnapshot:
+                _sendsSnapshot = true;
+                _spool?.Rewind();
+                ContinueSnapshot();
+                break;
+            case ReplicaEffect.StartStream:
+                _streams = true;
+                Pump();
+                break;
+            case ReplicaEffect.StateChanged changed:
+                _keyspace.Post(new ReplicaWork.StateChanged(_replicas, _feed, changed.State));
+                break;
+            case ReplicaEffect.Acknowledged:
+                // The keyspace has seen it first: it is where REPLCONF ACK arrives.
+                break;
+            case ReplicaEffect.Close close:
+                Close(close);
+                break;
+        }
+    }
+
+    private void Close(ReplicaEffect.Close close)
+    {
+        _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
+        _streams = false;
+        if (close.AfterSending)
+            _feed.Connection.CloseWhenSent();
+        else
+            _feed.Connection.Close();
+    }
+
+    private void Pump()
+    {
+        while (_streams && _cursor is { } cursor && !WaitsForNetwork())
+        {
+            if (cursor.IsOverrun)
+            {
+                Step(new ReplicaInput.Tick(0, true));
+                return;
+            }
+
+            _segments.Clear();
+            var length = cursor.Peek(_segments, PieceMax);
+            if (length == 0)
+                return;
+            foreach (var segment in _segments)
+                _output.Write(segment);
+            cursor.Advance(length);
+            _feed.Send(_output);
+        }
+    }
+
+    /// <summary>True if the network still has something to take; then <see cref="ReplicaMessage.Drained"/> will come.</summary>
+    private bool WaitsForNetwork()
+    {
+        if (_feed.Connection.UnsentBytes == 0)
+            return false;
+        Volatile.Write(ref _awaitsDrain, 1);
+
+        // It may have drained before the flag was up.
+        return _feed.Connection.UnsentBytes > 0 || Interlocked.Exchange(ref _awaitsDrain, 0) == 0;
+    }
+}

@@ -1,0 +1,27 @@
+using AkkaKv.Commands;
+using AkkaKv.Node.Durability;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>What all parts of replication use of their data node.</summary>
+/// <param name="engine">Returns the node's engine. The engine is built from replication, so no constructor may ask for it.</param>
+/// <param name="actors">Starts the actors of the links.</param>
+/// <param name="machine">The node's machine.</param>
+/// <param name="log">The keyspace's log.</param>
+internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicationActors actors, Machine machine, ILog log)
+{
+    public CommandEngine Engine => engine();
+
+    public IReplicationActors Actors { get; } = actors;
+
+    public Machine Machine { get; } = machine;
+
+    public ILog Log { get; } = log;
+
+    /// <summary>The time for timeouts.</summary>
+    public long MonotonicMs => Machine.Clock.MonotonicMs;
+
+    /// <summary>The id of a new replication history.</summary>
+    public ReplicationId NewId() => Machine.Random.NextReplicationId();
+}

@@ -1,0 +1,298 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Identity;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Replication as the engine and the data node see it. It builds the parts, passes each call to the right one, and fixes their order within a turn. Used on the keyspace's turn.</summary>
+internal sealed class ReplicationController : IReplicationControl, IReplicationStream, IQuorumHost
+{
+    private readonly ReplicationContext _context;
+    private readonly IReplicationListener _listener;
+    private readonly Fence? _fence;
+    private readonly TrafficCounters _fromMaster;
+    private readonly ClusterGuard _guard;
+    private readonly ReplicationHistory _history;
+    private readonly MasterAccess _access;
+    private readonly AttachedReplicas _replicas;
+    private readonly FollowedMaster _master;
+    private readonly MasterRight _right;
+    private readonly ReplicationRole _role;
+    private readonly OutgoingStream _stream;
+    private readonly PlannedFailover _failover;
+    private readonly ReplicaRequests _requests;
+    private readonly ReplicationParameters _parameters;
+
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="tls">The certificates of the node's links.</param>
+    /// <param name="traffic">Counts the node's bytes, those from its master included.</param>
+    /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
+    /// <param name="context">The node.</param>
+    /// <param name="listener">Hears of what happens.</param>
+    public ReplicationController(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Fence? fence, ReplicationContext context, IReplicationListener listener)
+    {
+        (_context, _listener, _fence, _fromMaster) = (context, listener, fence, new TrafficCounters(traffic));
+        var (replication, output) = (settings.Replication, settings.Gateway.ReplicaOutput);
+        var links = new ReplicaSettings(
+            TimeoutMs: (long)replication.Timeout.TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes, LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
+        var fullSync = new FullSyncSettings(DelayMs: (long)replication.FullSyncDelay.TotalMilliseconds, ReplicasMax: replication.FullSyncReplicas, KeptMax: output.HardBytes);
+        var upkeep = new StreamUpkeep((long)replication.PingPeriod.TotalMilliseconds);
+        _guard = new ClusterGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
+        _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = replication.BacklogSize }, context.NewId());
+        _access = new MasterAccess(replication, settings.Gateway, tls, _guard, context.Machine.Random);
+        Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
+        _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot);
+        _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
+        _right = new MasterRight(fence, Quorum, () => context.Engine, _replicas.DropAll);
+        _role = new ReplicationRole(context, _history, _master, _replicas, _access, _right, listener);
+        _stream = new OutgoingStream(context, _history, _master, _replicas, Quorum, upkeep);
+        _failover = new PlannedFailover(context, _history, _replicas.Roster, _role, _stream, listener);
+        _requests = new ReplicaRequests(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
+        _parameters = new ReplicationParameters(_history, upkeep, _replicas, _master, _access, Quorum);
+        _master.FailoverAnswered += _failover.Answered;
+    }
+
+    /// <summary>The node's part in the quorum of its shard.</summary>
+    public ShardQuorum Quorum { get; }
+
+    /// <summary>What this node says about its cluster; see <see cref="ClusterIds"/>.</summary>
+    public string ClusterId
+    {
+        get => _guard.ClusterId;
+        set
+        {
+            if (value == _guard.ClusterId)
+                return;
+            _guard.ClusterId = value;
+            if (IsReplica)
+                _master.ChangeAccess(_access.Introduce);
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool IsReplica => _master.IsFollowing;
+
+    /// <inheritdoc/>
+    public bool IsMasterLinkUp => _master.IsLinkUp;
+
+    /// <inheritdoc/>
+    public bool IsFenced => _right.IsRefused;
+
+    /// <inheritdoc/>
+    public bool IsFailingOver => _failover.IsUnderWay;
+
+    /// <inheritdoc/>
+    public long Offset => _history.Offset;
+
+    /// <inheritdoc/>
+    public long BacklogMemory => _history.Buffer.IsActive ? Math.Min(_history.Buffer.MemoryUsage, _history.Buffer.SizeMax) : 0;
+
+    /// <inheritdoc/>
+    public long InputBytes => _fromMaster.Received;
+
+    /// <inheritdoc/>
+    public long OutputBytes => _replicas.Traffic.Sent;
+
+    /// <inheritdoc cref="ConfirmableOffsets.AwaitsFsync"/>
+    public bool AwaitsFsync => _master.Offsets.AwaitsFsync;
+
+    /// <inheritdoc cref="FollowedMaster.MayDiffer"/>
+    public bool MayDiffer => _master.MayDiffer;
+
+    /// <inheritdoc cref="FollowedMaster.Settings"/>
+    public UpstreamSettings? Upstream => _master.Settings;
+
+    /// <inheritdoc cref="MasterAccess.OutgoingTls"/>
+    public TlsContext? OutgoingTls => _access.OutgoingTls;
+
+    /// <inheritdoc cref="MasterAccess.Credentials"/>
+    public (string User, string Password) Credentials => _access.Credentials;
+
+    /// <inheritdoc cref="OutgoingStream.LeavesBehind"/>
+    public bool LeavesBehind => _stream.LeavesBehind;
+
+    /// <summary>Whether the stream is kept for replicas, present ones or some that may come back.</summary>
+    public bool IsStreamKept => _history.Buffer.IsActive;
+
+    /// <summary>Whether there is a replica that could take this master's place.</summary>
+    public bool HasSuccessor => !IsReplica && !_failover.IsUnderWay && _replicas.Roster.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
+
+    bool IQuorumHost.HasKeys
+    {
+        get
+        {
+            var store = _context.Engine.Store;
+            for (var index = 0; index < store.DatabaseCount; index++)
+            {
+                if (store[index].Count > 0)
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Whether a partial resynchronisation could continue from the present data.</summary>
+    private bool HasPlace => _history.Buffer.IsActive && !MayDiffer;
+
+    /// <summary>The database that the stream has selected.</summary>
+    private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
+
+    /// <summary>The engine exists now: the node takes its configured role. The link to a master begins with <see cref="Release"/>.</summary>
+    public void Start()
+    {
+        Quorum.Start();
+        _role.Start();
+    }
+
+    /// <inheritdoc cref="ReplicationRole.Restore"/>
+    public void Restore(ReplicationId? id, long offset, int streamDatabase) => _role.Restore(id, offset, streamDatabase);
+
+    /// <inheritdoc cref="ReplicationRole.Release"/>
+    public void Release()
+    {
+        Quorum.Loaded();
+        _role.Release();
+    }
+
+    /// <inheritdoc cref="ReplicationRole.ConfirmMaster"/>
+    public void ConfirmMaster() => _role.ConfirmMaster();
+
+    /// <summary>A turn begins: finds out whether this master may write in it.</summary>
+    public void BeginTurn() => _role.LookAtRight();
+
+    /// <summary>The turn ends: what it has produced goes out.</summary>
+    public void EndTurn(long nowMs)
+    {
+        if (_stream.WantsAcknowledgements && _failover.MayAskForConfirmation())
+            _stream.AskReplicas();
+        _stream.StartAnewIfDiverged();
+        _failover.Watch();
+        if (_role.TakeChange())
+            _context.Engine.Events.RoleChanged(nowMs);
+        if (_right.TakeChange())
+            _context.Engine.Events.WriteRightChanged(nowMs);
+        if (_requests.TakeAcknowledgements())
+            _context.Engine.Events.AcknowledgementsChanged(nowMs);
+        Quorum.Advance();
+        _replicas.WakeAll();
+    }
+
+    /// <summary>The turn ends: the append-only file has everything up to this offset; null: there is none.</summary>
+    public void SetKept((long? Offset, KeptBy By) kept)
+    {
+        if (!Quorum.IsOn)
+            return;
+        Quorum.SetKept(kept.Offset, kept.By);
+        _master.SetKept(kept.Offset);
+    }
+
+    /// <summary>The turn ends: the node's own disk has everything up to this offset; null: it has no append-only file.</summary>
+    public void SetFsynced(long? offset) => _master.SetFsynced(offset);
+
+    /// <summary>To be called several times a second.</summary>
+    public void Cron()
+    {
+        _replicas.FullSyncs.Cron();
+        Quorum.Cron();
+
+        // The offset must stand still for a replica to have everything; a PING would move it.
+        if (!_failover.IsUnderWay && _right.IsGranted)
+            _stream.Cron();
+    }
+
+    /// <inheritdoc cref="OutgoingStream.End"/>
+    public void EndStream() => _stream.End();
+
+    /// <inheritdoc cref="OutgoingStream.Resume"/>
+    public void GoOn() => _stream.Resume();
+
+    /// <inheritdoc cref="MasterRight.GiveBack"/>
+    public void GiveLeaseBack() => _right.GiveBack();
+
+    /// <summary>The node stops, and its disk has everything.</summary>
+    public void Ended() => Quorum.Ended(HasPlace ? StreamDatabase : 0);
+
+    /// <summary>The history and offset of the present data, for an RDB file; null: nothing could continue from there.</summary>
+    public RdbReplicationFacts? GetHistory() => HasPlace ? new RdbReplicationFacts(StreamDatabase, _history.Id.ToString(), _history.Offset) : null;
+
+    /// <summary>The same for the append-only file, which notes it only in a shard with a quorum.</summary>
+    public AofPlace? GetPlace() => Quorum.IsOn && HasPlace ? new AofPlace(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
+
+    /// <inheritdoc cref="ReplicationParameters.Apply"/>
+    public string? ApplySetting(string name, string value) => _parameters.Apply(name, value);
+
+    /// <inheritdoc cref="ReplicationParameters.ApplyOutputLimit"/>
+    public void ApplyOutputLimit(ClientOutputLimit limit) => _parameters.ApplyOutputLimit(limit);
+
+    /// <inheritdoc/>
+    public void Append(ReadOnlySpan<byte> bytes) => _history.Buffer.Append(bytes);
+
+    /// <inheritdoc/>
+    public int CountReplicasWithin(int maxLagSeconds) => _replicas.Roster.CountGood(maxLagSeconds, _context.MonotonicMs);
+
+    /// <inheritdoc/>
+    public int CountReplicasFsyncedAt(long offset) => _replicas.Roster.CountFsynced(offset);
+
+    /// <inheritdoc/>
+    public int CountReplicasAt(long offset) => _replicas.Roster.CountAcked(offset);
+
+    /// <inheritdoc/>
+    public void RequestAcknowledgements() => _stream.RequestAcknowledgements();
+
+    /// <inheritdoc/>
+    public void Diverged() => _stream.Diverged();
+
+    /// <inheritdoc/>
+    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) => _failover.Begin(new FailoverRequest(host, port, isForced, timeoutMs), IsReplica);
+
+    /// <inheritdoc/>
+    public string? AbortFailover() => _failover.Abort();
+
+    /// <inheritdoc/>
+    public string? RefusesOrder(ClientSession by) => SentinelIdentity.ClusterIdOf(by.Name) is { } clusterId ? _guard.Refusal("sentinel", by.Address, clusterId, _context.MonotonicMs) : null;
+
+    /// <inheritdoc/>
+    public string? ReplicaOf(ClientSession by, string host, int port)
+    {
+        _access.ChosenByOperator = SentinelIdentity.ClusterIdOf(by.Name) is null ? (host, port) : null;
+        return ReplicaOf(host, port);
+    }
+
+    /// <inheritdoc/>
+    public string? ReplicaOf(string? host, int port)
+    {
+        _failover.Drop();
+        _role.ReplicaOf(host, port);
+        return null;
+    }
+
+    /// <inheritdoc/>
+    public void BeginSync(ClientSession session, in Arguments request) => _requests.Synchronize(session, request);
+
+    /// <inheritdoc/>
+    public void ReplicaConfiguration(ClientSession session, in Arguments request) => _requests.Configure(session, request);
+
+    /// <inheritdoc/>
+    public void EndSync(ClientSession session) => _replicas.End(session);
+
+    /// <inheritdoc/>
+    public ReplicationFacts GetFacts() =>
+        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State, _context.MonotonicMs) with { Quorum = Quorum.Facts, ClusterId = ClusterId };
+
+    void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
+
+    /// <summary>A master selects a database anew after a snapshot. A replica passes its master's stream on, which does not.</summary>
+    private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
+}

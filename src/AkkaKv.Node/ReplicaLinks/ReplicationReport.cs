@@ -1,0 +1,61 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Durability;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>What INFO, ROLE and the metrics say about replication.</summary>
+internal static class ReplicationReport
+{
+    /// <summary>Puts the facts together; to be called on the keyspace's turn.</summary>
+    /// <param name="history">The node's place in the history.</param>
+    /// <param name="replicas">Those that follow it.</param>
+    /// <param name="master">The master that it follows; null for a master.</param>
+    /// <param name="mayDiffer">Its data may differ from that master's.</param>
+    /// <param name="fence">The lease by which it writes; null for a replica, or where none is needed.</param>
+    /// <param name="failover">A failover that the node was asked for.</param>
+    /// <param name="now">Monotonic milliseconds.</param>
+    public static ReplicationFacts Create(
+        ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, Fence? fence, PlannedFailoverState failover, long now)
+    {
+        var place = HistoryView.Of(history);
+        return new ReplicationFacts
+        {
+            Master = master is null ? null : MasterFacts(master, place, mayDiffer, now),
+            Replicas =
+            [
+                .. replicas.Roster.Views(now)
+                    .Select(replica => new ReplicaFacts(replica.Address, replica.Port, replica.State.InfoName(), replica.Offset, replica.LagSeconds)),
+            ],
+            Lease = fence is null ? null : new LeaseFacts(fence.Look(), fence.RemainingMs(), fence.Grants),
+            FailoverState = failover.InfoName(),
+            ReplicationId = place.Id.ToString(),
+            ReplicationId2 = place.SecondId.ToString(),
+            Offset = place.Offset,
+            SecondOffset = place.SecondOffset,
+            BacklogActive = place.BacklogActive,
+            BacklogSize = place.BacklogSize,
+            BacklogFirstByteOffset = place.BacklogFirstOffset,
+            BacklogHistoryLength = place.BacklogLength,
+            BufferBytes = history.Buffer.MemoryUsage,
+            SyncFull = replicas.FullSyncCount,
+            SyncPartialOk = replicas.PartialSyncs,
+            SyncPartialErr = replicas.RefusedPartialSyncs,
+        };
+    }
+
+    private static MasterLinkFacts MasterFacts(UpstreamView view, HistoryView place, bool mayDiffer, long now) => new()
+    {
+        Host = view.Host,
+        Port = view.Port,
+        State = view.State.RoleName(),
+        LastIoSecondsAgo = view.LastIoSecondsAgo(now),
+        SyncInProgress = view.State.IsSyncing(),
+        SyncTotalBytes = view.Sync?.TotalBytes ?? 0,
+        SyncReadBytes = view.Sync?.ReadBytes ?? 0,
+        SyncLastIoSecondsAgo = view.LastIoSecondsAgo(now),
+        DownSinceSeconds = view.DownSeconds(now),
+        ReadOffset = place.Offset,
+        MayDiffer = mayDiffer,
+    };
+}

@@ -1,0 +1,137 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used on the keyspace's turn.</summary>
+internal sealed class ReplicationRole(
+    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterAccess access, MasterRight right, IReplicationListener listener)
+{
+    private bool _hasChanged;
+    private bool _isReleased;
+
+    /// <summary>The data came from a file with a history, and it is not known yet whether this node is the master.</summary>
+    private bool _isRestored;
+
+    private bool IsReplica => master.IsFollowing;
+
+    /// <summary>Takes the configured role. The listener is not told: the node's first report says it.</summary>
+    public void Start()
+    {
+        if (access.Settings.ReplicaOf is { } configured)
+            BecomeReplica(configured.Host, configured.Port, TakeoverRequest.None);
+        else
+            right.RoleChanged(isMaster: true);
+    }
+
+    /// <summary>The node has loaded its data: the link to the master may begin.</summary>
+    public void Release()
+    {
+        _isReleased = true;
+        master.Release();
+    }
+
+    /// <summary>
+    /// The loaded data stand at this offset of a history; without an id they begin a new one. A replica asks its master to continue from there. A master keeps the history until
+    /// <see cref="ConfirmMaster"/>, because it may yet be told to follow another node.
+    /// </summary>
+    public void Restore(ReplicationId? id, long offset, int streamDatabase)
+    {
+        history.Restore(id ?? context.NewId(), offset);
+        master.Session.RestoreDatabase(streamDatabase);
+        if (IsReplica)
+            history.Follow();
+        _isRestored = !IsReplica;
+    }
+
+    /// <summary>This node is the master. A restored history goes on under a new id, so that replicas with a prefix of it can resync partially.</summary>
+    public void ConfirmMaster()
+    {
+        if (!_isRestored || IsReplica)
+            return;
+        _isRestored = false;
+        history.Follow();
+        history.Promote(context.NewId());
+        context.Engine.Propagation.ForgetSelectedDatabase();
+    }
+
+    /// <summary>Finds out whether this master may write now.</summary>
+    public void LookAtRight() => right.Look(IsReplica, _isReleased && !_isRestored);
+
+    /// <summary>REPLICAOF: follows that address, or becomes a master when the host is null. Does nothing if the node has that role already.</summary>
+    public void ReplicaOf(string? host, int port)
+    {
+        if (host is not null)
+        {
+            if (master.Settings is not { } current || current.Host != host || current.Port != port)
+                Follow(host, port, TakeoverRequest.None);
+        }
+        else if (IsReplica)
+        {
+            Promote();
+        }
+    }
+
+    /// <summary>Follows this master from now on.</summary>
+    public void Follow(string host, int port, TakeoverRequest takeover)
+    {
+        BecomeReplica(host, port, takeover);
+        listener.StatusChanged();
+    }
+
+    /// <summary>Makes this node a master.</summary>
+    public void Promote()
+    {
+        if (master.Settings is { } former)
+            listener.PromotedFrom(former.Host, former.Port);
+        master.Leave();
+        access.ChosenByOperator = null;
+        history.Promote(context.NewId());
+        context.Log.Info("MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
+        if (master.Session.Failed.Any)
+        {
+            // Others have executed what this node could not: they would go on with data that are not their master's.
+            context.Log.Warning("This node could not execute all commands of its former master. Its data count from now on, and whoever follows it gets everything anew");
+            master.Session.Failed.Forget();
+            history.StartAnew(context.NewId());
+        }
+
+        replicas.DropAll();
+        ChangeRole();
+        listener.StatusChanged();
+    }
+
+    /// <summary>Has the engine look at its waiting clients when the turn ends. It cannot do so within a command, because those clients execute commands.</summary>
+    public void NoteChange() => _hasChanged = true;
+
+    /// <summary>Whether a change was noted since the last call.</summary>
+    public bool TakeChange()
+    {
+        var hasChanged = _hasChanged;
+        _hasChanged = false;
+        return hasChanged;
+    }
+
+    private void BecomeReplica(string host, int port, TakeoverRequest takeover)
+    {
+        var nowMs = context.Engine.Server.UnixTimeMicroseconds / 1000;
+        var link = access.BeginLink(host, port, takeover);
+        context.Log.Info("REPLICAOF {0} enabled", new HostPort(host, port));
+        _isRestored = false;
+        master.Follow(link, nowMs);
+        ChangeRole();
+    }
+
+    private void ChangeRole()
+    {
+        context.Engine.Propagation.ForgetSelectedDatabase();
+        NoteChange();
+        context.Engine.Settings.Held["replicaof"] = master.Settings is { } link ? $"{link.Host} {link.Port}" : "";
+        right.RoleChanged(!IsReplica);
+        LookAtRight();
+        LogRoleLetter.Current = IsReplica ? 'S' : 'M';
+    }
+}

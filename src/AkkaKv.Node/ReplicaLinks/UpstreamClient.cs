@@ -1,0 +1,341 @@
+using System.Net;
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// The link of a replica to its master. It owns the socket and hosts <see cref="UpstreamLink"/>; commands of the
+/// stream go to the keyspace a batch at a time, a snapshot is loaded here and handed over when it is complete.
+/// </summary>
+/// <param name="master">The keyspace's side of the link.</param>
+/// <param name="access">Gives the certificates for each connection.</param>
+/// <param name="traffic">Counts the bytes of the link.</param>
+/// <param name="context">The node.</param>
+/// <param name="actor">The actor that runs this.</param>
+internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access, TrafficCounters traffic, ReplicationContext context, ILinkActor actor)
+{
+    private static readonly TimeSpan ViewPeriod = TimeSpan.FromMilliseconds(500);
+
+    private readonly Machine _machine = context.Machine;
+    private readonly IMailbox _keyspace = context.Actors.Keyspace;
+    private readonly OutputBuffer _output = new();
+
+    private UpstreamLink? _link;
+    private int _generation;
+    private int _attempt;
+    private MasterConnection? _connection;
+    private AppliedCommands? _commands;
+    private bool _isReceiving;
+    private bool _keyspaceHasBuffer;
+    private SnapshotLoad? _load;
+    private long _timerAt = long.MaxValue;
+    private long _viewedAt;
+
+    private long Now => _machine.Clock.MonotonicMs;
+
+    /// <summary>Handles a message of the actor.</summary>
+    public void Handle(UpstreamMessage message)
+    {
+        switch (message)
+        {
+            case UpstreamMessage.Received received:
+                OnReceived(received.Connection);
+                break;
+            case UpstreamMessage.Applied applied:
+                OnApplied(applied.Commands);
+                break;
+            case UpstreamMessage.Fsynced fsynced when fsynced.Generation == _generation:
+                Step(new UpstreamInput.AckRequested(fsynced.Offset));
+                break;
+            case UpstreamMessage.Follow follow:
+                OnFollow(follow);
+                break;
+            case UpstreamMessage.Change change:
+                OnChange(change);
+                break;
+            case UpstreamMessage.TryAgain again when again.Generation == _generation:
+                Step(UpstreamInput.TryAgain.Instance);
+                break;
+            case UpstreamMessage.Unfollow:
+                Leave();
+                break;
+            case UpstreamMessage.Position position when position.Generation == _generation:
+                Step(new UpstreamInput.Position(position.Id, position.Offset) { Member = position.Member });
+                break;
+            case UpstreamMessage.ConnectEnded ended:
+                OnConnectEnded(ended);
+                break;
+            case UpstreamMessage.Closed closed when closed.Connection == _connection:
+                Step(new UpstreamInput.Disconnected("Connection with master lost."));
+                break;
+            case UpstreamMessage.Adopted adopted:
+                OnAdopted(adopted);
+                break;
+            case UpstreamMessage.GiveUp giveUp when giveUp.Generation == _generation:
+                Step(new UpstreamInput.Disconnected(giveUp.Reason));
+                break;
+            case UpstreamMessage.Tick:
+                OnTick();
+                break;
+        }
+    }
+
+    /// <summary>Closes the link, and follows nobody from now on.</summary>
+    public void Leave()
+    {
+        if (_link is not null)
+            Step(UpstreamInput.Stop.Instance);
+        _link = null;
+        _attempt++;
+    }
+
+    private void OnFollow(UpstreamMessage.Follow follow)
+    {
+        Leave();
+        _generation = follow.Generation;
+        _link = new UpstreamLink(follow.Settings);
+        Step(UpstreamInput.Start.Instance);
+    }
+
+    private void OnChange(UpstreamMessage.Change change)
+    {
+        if (change.Generation != _generation || _link is null)
+            return;
+        _link.Settings = change.Settings;
+        ArmTimer();
+    }
+
+    private void OnConnectEnded(UpstreamMessage.ConnectEnded ended)
+    {
+        if (ended.Attempt != _attempt || _link is null)
+        {
+            ended.Socket?.Dispose();
+            return;
+        }
+
+        if (ended.Socket is null)
+        {
+            Step(new UpstreamInput.Disconnected($"Error condition on socket for SYNC: {ended.Problem}"));
+            return;
+        }
+
+        _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox);
+        _commands = new AppliedCommands(master, _generation, _connection);
+        Step(UpstreamInput.Connected.Instance);
+        _isReceiving = _connection is not null;
+        _connection?.StartReceiving();
+    }
+
+    private void OnReceived(MasterConnection connection)
+    {
+        if (connection != _connection)
+            return;
+        _isReceiving = false;
+        Advance(connection);
+    }
+
+    private void OnApplied(AppliedCommands commands)
+    {
+        if (commands.Connection != _connection)
+            return;
+        _keyspaceHasBuffer = false;
+        Step(new UpstreamInput.Applied(commands.Offset));
+        if (commands.AckRequestedAt >= 0)
+            Step(new UpstreamInput.AckRequested(commands.AckRequestedAt));
+        if (_connection is { } connection)
+            Resume(connection);
+    }
+
+    private void OnAdopted(UpstreamMessage.Adopted adopted)
+    {
+        adopted.Old.Dispose();
+        if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
+            return;
+        Step(UpstreamInput.LoadCompleted.Instance);
+        if (_connection is { } connection)
+            Advance(connection);
+    }
+
+    private void OnTick()
+    {
+        _timerAt = long.MaxValue;
+        Step(UpstreamInput.Tick.Instance);
+    }
+
+    /// <summary>Goes on with what was received: gives it to the link, or as commands to the keyspace, and then receives more.</summary>
+    private void Advance(MasterConnection connection)
+    {
+        while (connection == _connection && connection.Unread.Length > 0 && !_keyspaceHasBuffer)
+        {
+            List<UpstreamEffect> outbox = [];
+            var used = _link!.Receive(Now, connection.Unread, outbox);
+            Perform(outbox);
+            connection.Consume(used);
+            if (used > 0)
+                continue;
+            if (_link.State != UpstreamState.Streaming)
+                return;
+            if (!GiveCommands(connection))
+                break;
+        }
+
+        if (connection == _connection && !_keyspaceHasBuffer)
+            Resume(connection);
+    }
+
+    private void Resume(MasterConnection connection)
+    {
+        if (_isReceiving)
+            return;
+        _isReceiving = true;
+        connection.Resume();
+    }
+
+    /// <summary>Tells the keyspace the complete commands; false if there is none yet, or the stream is damaged.</summary>
+    private bool GiveCommands(MasterConnection connection)
+    {
+        if (connection.ParseCommands() is { } problem)
+        {
+            Step(new UpstreamInput.Disconnected($"the master's stream cannot be read: {problem}"));
+            return false;
+        }
+
+        if (connection.Commands.Count == 0)
+            return false;
+        _keyspaceHasBuffer = true;
+        _keyspace.Post(_commands!);
+        return true;
+    }
+
+    private void Step(UpstreamInput input)
+    {
+        if (_link is null)
+            return;
+        List<UpstreamEffect> outbox = [];
+        _link.FsyncedOffset = master.Offsets.Fsynced;
+        _link.KeptOffset = master.Offsets.Kept;
+        _link.ConfirmsAtOnce = master.Offsets.HasQuorum && _link.KeptOffset == long.MaxValue;
+        _link.Step(Now, input, outbox);
+        Perform(outbox);
+    }
+
+    private void Perform(List<UpstreamEffect> outbox)
+    {
+        foreach (var effect in outbox)
+            Perform(effect);
+        if (_link is null)
+            return;
+        ArmTimer();
+        ShowView(outbox.Count > 0);
+    }
+
+    private void Perform(UpstreamEffect effect)
+    {
+        switch (effect)
+        {
+            case UpstreamEffect.AskPosition:
+                _keyspace.Post(new UpstreamWork.AskPosition(master, _generation));
+                break;
+            case UpstreamEffect.Connect connect:
+                Connect(connect.Host, connect.Port);
+                break;
+            case UpstreamEffect.Disconnect:
+                Disconnect();
+                break;
+            case UpstreamEffect.Send send:
+                _output.Write(send.Bytes.Span);
+                _connection?.Send(_output);
+                _output.Clear();
+                break;
+            case UpstreamEffect.BeginLoad begin:
+                _load = master.BeginLoad(begin);
+                break;
+            case UpstreamEffect.Load load:
+                Check(_load?.Feed(load.Bytes.Span));
+                break;
+            case UpstreamEffect.EndLoad:
+                EndLoad();
+                break;
+            case UpstreamEffect.AbandonLoad:
+                _load?.Dispose();
+                _load = null;
+                break;
+            case UpstreamEffect.Continue continued:
+                _keyspace.Post(new UpstreamWork.Continue(master, _generation, continued.Id));
+                break;
+            case UpstreamEffect.FailoverAnswered answered:
+                _keyspace.Post(new UpstreamWork.FailoverAnswered(master, _generation, answered.Accepted));
+                break;
+            case UpstreamEffect.LinkUp:
+                _keyspace.Post(new UpstreamWork.LinkChanged(master, _generation, isUp: true));
+                break;
+            case UpstreamEffect.LinkDown down:
+                actor.Log.Warning("{0}", down.Reason);
+                _keyspace.Post(new UpstreamWork.LinkChanged(master, _generation, isUp: false));
+                break;
+            case UpstreamEffect.Announce { IsWarning: true } warning:
+                actor.Log.Warning("{0}", warning.Text);
+                break;
+            case UpstreamEffect.Announce announce:
+                actor.Log.Info("{0}", announce.Text);
+                break;
+        }
+    }
+
+    private void Connect(string host, int port)
+    {
+        var attempt = ++_attempt;
+        var request = new ConnectRequest(host, port, access.OutgoingTls) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null };
+        _machine.Network.Connect(request, result => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? "")));
+    }
+
+    private void Disconnect()
+    {
+        _attempt++;
+        var connection = _connection;
+        _connection = null;
+        _commands = null;
+        _keyspaceHasBuffer = false;
+        connection?.Close();
+    }
+
+    private void EndLoad()
+    {
+        if (_load is null || Check(_load.Complete()))
+            return;
+        _keyspace.Post(new UpstreamWork.Adopt(master, _generation, _load));
+        _load = null;
+    }
+
+    /// <summary>True if there was a problem; the snapshot is then given up.</summary>
+    private bool Check(string? problem)
+    {
+        if (problem is null)
+            return false;
+        Step(new UpstreamInput.LoadFailed(problem));
+        return true;
+    }
+
+    private void ArmTimer()
+    {
+        var deadline = _link!.NextDeadline;
+        if (deadline == _timerAt)
+            return;
+        _timerAt = deadline;
+        if (deadline == long.MaxValue)
+            actor.CancelTimer();
+        else
+            actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
+    }
+
+    /// <summary>Lets INFO see how the link is; while bytes pour in, only now and then.</summary>
+    private void ShowView(bool hasChanged)
+    {
+        if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)
+            return;
+        _viewedAt = Now;
+        master.Show(_generation, _link!.View());
+    }
+}

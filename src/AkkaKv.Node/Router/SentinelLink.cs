@@ -1,0 +1,77 @@
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Router;
+
+/// <summary>A router's link to one sentinel, across the loss of its connections.</summary>
+/// <param name="sentinel">The sentinel's RESP port.</param>
+/// <param name="masterName">The master to ask for.</param>
+/// <param name="tls">The certificates; null: without TLS.</param>
+/// <param name="network">Connects.</param>
+/// <param name="self">The link's actor, which receives the sentinel's answers, <see cref="SentinelReached"/> and <see cref="SentinelLost"/>.</param>
+/// <param name="log">The link's log.</param>
+internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsContext? tls, INetwork network, IMailbox self, ILog log)
+{
+    /// <summary>The pause before the next attempt to connect.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How often the sentinel is asked without an event, because a connection that died silently delivers none.</summary>
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private volatile SentinelSubscription? _subscription;
+    private bool _isClosed;
+    private bool _wasReachable = true;
+
+    /// <summary>Begins an attempt to connect. It ends with one <see cref="SentinelLost"/>, when it fails or the connection breaks.</summary>
+    public void Connect() => network.Connect(new ConnectRequest(sentinel.Host, sentinel.Port, tls), OnConnectEnded);
+
+    /// <summary>Asks for the master again.</summary>
+    public void Poll() => _subscription?.Ask();
+
+    /// <summary>Logs a loss, but not each failed attempt of an outage.</summary>
+    public void OnLost(SentinelLost lost)
+    {
+        if (_wasReachable)
+            log.Info("Sentinel {0} is not reachable: {1}", sentinel, lost.Reason);
+        _wasReachable = lost.WasConnected;
+    }
+
+    /// <summary>Closes the connection, and one that is still being made.</summary>
+    public void Close()
+    {
+        lock (_gate)
+            _isClosed = true;
+        _subscription?.Close();
+    }
+
+    /// <summary>Runs on a thread of the network.</summary>
+    private void OnConnectEnded(ConnectResult result)
+    {
+        if (!result.IsConnected)
+        {
+            self.Post(new SentinelLost(result.Error.Message, WasConnected: false));
+            return;
+        }
+        SentinelSubscription subscription;
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                result.Socket.Dispose();
+                return;
+            }
+            _subscription = subscription = new SentinelSubscription(result.Socket, masterName, self);
+        }
+        self.Post(new SentinelReached());
+        subscription.Begin();
+    }
+}
+
+/// <summary>To a sentinel link's actor: there is a connection.</summary>
+internal sealed record SentinelReached;
+
+/// <summary>To a sentinel link's actor: the connection has ended, or could not be made.</summary>
+internal sealed record SentinelLost(string Reason, bool WasConnected);

@@ -1,0 +1,80 @@
+using System.Globalization;
+using AkkaKv.Network;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Router;
+
+/// <summary>One connection to a sentinel's RESP port. It subscribes to <c>+switch-master</c> and asks for the master as any client would, so it works with Redis Sentinel too.</summary>
+/// <param name="socket">The connection.</param>
+/// <param name="masterName">The master to ask for.</param>
+/// <param name="link">Receives each answer as <see cref="MasterChanged"/>, and <see cref="SentinelLost"/> at the end.</param>
+internal sealed class SentinelSubscription(ConnectedSocket socket, string masterName, IMailbox link) : TcpConnection(socket, new TrafficCounters())
+{
+    private const int ReplyBytesMax = 16 * 1024;
+
+    private readonly ReplyReader _reader = new();
+    private string _closeReason = "it closed the connection";
+    private long? _epoch;
+
+    /// <summary>Subscribes and asks. With HELLO 3 events arrive as pushes, so the same connection can carry questions.</summary>
+    public void Begin()
+    {
+        SendRequests(["HELLO", "3"], ["SUBSCRIBE", "+switch-master"]);
+        Ask();
+        StartReceiving();
+    }
+
+    /// <summary>
+    /// Asks for the epoch first and for the address after it: between a promotion and the end of its failover SENTINEL MASTER still
+    /// shows the former master's address beside the new epoch. Safe from any thread.
+    /// </summary>
+    public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
+
+    /// <inheritdoc/>
+    protected override bool OnInput()
+    {
+        var position = 0;
+        ParseStatus status;
+        while ((status = _reader.Read(Buffer.AsSpan(InputStart, InputEnd - InputStart), ref position, out var reply)) == ParseStatus.Ok)
+        {
+            if (reply.Kind == RespKind.Push && reply.Items.Count == 3 && reply[0].Text == "message")
+                Ask();
+            else
+                Hear(reply);
+        }
+        InputStart += position;
+        if (status != ParseStatus.Error && InputEnd - InputStart < ReplyBytesMax)
+            return true;
+        _closeReason = status == ParseStatus.Error ? _reader.ErrorMessage : "the sentinel's reply is too long";
+        Close();
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void OnClosed() => link.Post(new SentinelLost(_closeReason, WasConnected: true));
+
+    private void SendRequests(params ReadOnlySpan<string[]> requests)
+    {
+        var output = new OutputBuffer();
+        foreach (var request in requests)
+            RequestWriter.Write(output, request);
+        Send(output);
+    }
+
+    /// <summary>Takes the epoch out of the reply to SENTINEL MASTER, and the address out of the one that follows it: an array of two.</summary>
+    private void Hear(RespValue reply)
+    {
+        if (reply.Items.Count == 2)
+        {
+            if (_epoch is { } epoch && int.TryParse(reply[1].Text, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+                link.Post(new MasterChanged(masterName, reply[0].Text, port, epoch));
+            return;
+        }
+        for (var i = 0; i + 1 < reply.Items.Count; i += 2)
+        {
+            if (reply[i].Text == "config-epoch" && long.TryParse(reply[i + 1].Text, NumberStyles.None, CultureInfo.InvariantCulture, out var epoch))
+                _epoch = epoch;
+        }
+    }
+}

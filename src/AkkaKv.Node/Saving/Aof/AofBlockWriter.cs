@@ -1,0 +1,93 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>Appends blocks of the stream to a file, each behind its <see cref="AofChecksum"/> line, whole or not at all. Used by one thread at a time.</summary>
+/// <param name="scout">A cursor of its own on the stream.</param>
+internal sealed class AofBlockWriter(ReplicationCursor scout)
+{
+    /// <summary>A block up to this size takes one system call, together with its line.</summary>
+    private const int GatheredMax = 64 * 1024;
+
+    private readonly byte[] _gathered = new byte[AofChecksum.LineLengthMax + GatheredMax];
+    private long? _validLength;
+
+    /// <summary>Writes the next bytes of the stream, which end between two commands, and advances <paramref name="next"/> over them.</summary>
+    /// <exception cref="IOException">The disk is full, or broken. The cursor has not moved.</exception>
+    public void Write(IAofFile file, ReplicationCursor next, long length)
+    {
+        CutOffInvalid(file);
+        var start = file.Length;
+        try
+        {
+            WritePieces(file, next, length, Sum(next, length).Write(_gathered, start));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            TakeBack(file, start);
+            throw;
+        }
+
+        next.GoTo(scout);
+    }
+
+    /// <summary>Cuts the file back to a length: now, or before the next write if the disk refuses.</summary>
+    public void TakeBack(IAofFile file, long length)
+    {
+        _validLength = length;
+        try
+        {
+            CutOffInvalid(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The caller reports the error that led here.
+        }
+    }
+
+    private void CutOffInvalid(IAofFile file)
+    {
+        if (_validLength is { } length)
+            file.Truncate(length);
+        _validLength = null;
+    }
+
+    private AofChecksum Sum(ReplicationCursor from, long length)
+    {
+        AofChecksum checksum = default;
+        for (scout.GoTo(from); checksum.Length < length;)
+        {
+            var piece = Peek(length - checksum.Length);
+            checksum = checksum.With(piece);
+            scout.Advance(piece.Length);
+        }
+
+        return checksum;
+    }
+
+    private void WritePieces(IAofFile file, ReplicationCursor from, long length, int gathered)
+    {
+        for (scout.GoTo(from); length > 0;)
+        {
+            if (gathered == _gathered.Length)
+            {
+                file.Write(_gathered);
+                gathered = 0;
+            }
+
+            var piece = Peek(Math.Min(length, _gathered.Length - gathered));
+            piece.CopyTo(_gathered.AsSpan(gathered));
+            scout.Advance(piece.Length);
+            (gathered, length) = (gathered + piece.Length, length - piece.Length);
+        }
+
+        file.Write(_gathered.AsSpan(0, gathered));
+    }
+
+    private ReadOnlySpan<byte> Peek(long lengthMax)
+    {
+        var piece = scout.Peek().Span;
+        return piece.IsEmpty ? throw new InvalidOperationException("The block ends after the stream.") : piece[..(int)Math.Min(piece.Length, lengthMax)];
+    }
+}

@@ -1,0 +1,191 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Connects the keyspace's turns with the open <see cref="AofStream"/>: hands each turn's commands to the writer, and passes the writer's progress on to the clients, the master and the quorum
+/// that wait for it. Used on the keyspace's turn.
+/// </summary>
+internal sealed class AofFeed
+{
+    /// <summary>How long the end of a node waits for its disk.</summary>
+    private static readonly TimeSpan FlushTimeMax = TimeSpan.FromSeconds(30);
+
+    private readonly SavingContext _context;
+    private readonly ISavingHost _host;
+    private readonly CommitGate _commits;
+    private readonly Action _needsRewrite;
+    private readonly AofMonitor _monitor;
+    private readonly AofProgress _progress;
+    private readonly FsyncAtRoundEnd _atRoundEnd;
+    private readonly FsyncedOffsets _fsyncedOffsets = new();
+    private readonly FsyncedOffsets _keptOffsets = new();
+    private FsyncPolicy _policy;
+    private bool _hasTimestamps;
+    private bool _keepsByFsync;
+
+    /// <param name="context">The node.</param>
+    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="hasTimestamps"><c>aof-timestamp-enabled</c>.</param>
+    /// <param name="commits">The replies that wait.</param>
+    /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
+    public AofFeed(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
+    {
+        (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
+        (_policy, _hasTimestamps) = (policy, hasTimestamps);
+        _monitor = new AofMonitor(context.Log);
+        _progress = new AofProgress(context.Keyspace, OnProgress);
+        _atRoundEnd = new FsyncAtRoundEnd(context.Machine.Network, context.Keyspace, Fsync);
+    }
+
+    /// <summary>The open stream, or null.</summary>
+    public AofStream? Stream { get; private set; }
+
+    /// <summary>The replication offset up to which the disk has everything.</summary>
+    public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
+
+    /// <summary>The replication offset up to which the file has everything, and how safely, as <c>appendfsync</c> says.</summary>
+    /// <remarks>After a failed fsync the system may drop the pages that it could not write, so only memory is sure to have everything until the file is rewritten.</remarks>
+    public (long Offset, KeptBy By) Kept => (_keptOffsets.Reached, Stream is { IsDoubtful: true } ? KeptBy.Memory : _keepsByFsync ? KeptBy.Disk : KeptBy.System);
+
+    /// <inheritdoc cref="AofMonitor.Delays"/>
+    public long Delays => _monitor.Delays;
+
+    /// <summary>Changes <c>appendfsync</c>.</summary>
+    public void SetPolicy(FsyncPolicy policy)
+    {
+        _policy = policy;
+        if (Stream is not { } stream)
+            return;
+        stream.Writer.Policy = policy;
+        stream.Writer.Wake();
+    }
+
+    /// <summary>Changes <c>aof-timestamp-enabled</c>.</summary>
+    public void SetTimestamps(bool hasTimestamps)
+    {
+        _hasTimestamps = hasTimestamps;
+        if (Stream is { } stream)
+            stream.HasTimestamps = hasTimestamps;
+    }
+
+    /// <summary>Ends the open stream and begins one in this file. No reply waits for it before <see cref="CommitGate.Use"/>.</summary>
+    public void Open(IAofFile file)
+    {
+        Close();
+        _progress.Reset();
+        _atRoundEnd.Reset();
+        Stream = new AofStream(_context.Machine, file, _policy, _progress.Tell) { HasTimestamps = _hasTimestamps };
+        _host.Engine.Propagation.ForgetSelectedDatabase();
+        _monitor.Reset();
+    }
+
+    /// <summary>Ends the open stream without waiting for the disk.</summary>
+    public void Close()
+    {
+        _commits.Use(null);
+        _fsyncedOffsets.Reset();
+        _keptOffsets.Reset();
+        Stream?.End();
+        Stream = null;
+    }
+
+    /// <summary>The node ends without waiting for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
+    public void Abandon()
+    {
+        _commits.Look();
+        Stream?.End();
+        Stream = null;
+    }
+
+    /// <summary>To be called several times a second.</summary>
+    /// <param name="nowMs">The time of the turn.</param>
+    /// <param name="isFsyncSuspended">Whether <c>no-appendfsync-on-rewrite</c> applies now.</param>
+    public void Cron(long nowMs, bool isFsyncSuspended)
+    {
+        if (Stream is not { } stream)
+            return;
+        stream.Writer.IsFsyncSuspended = isFsyncSuspended;
+        AofMonitor.ObserveLatency(stream, _host.Engine, nowMs);
+        OnProgress();
+    }
+
+    /// <summary>The keyspace's turn ends: the writer gets what it has produced.</summary>
+    /// <param name="replicationOffset">The replication offset after the turn.</param>
+    /// <param name="isComplete">Whether the files have all data before the stream.</param>
+    public void EndTurn(long replicationOffset, bool isComplete)
+    {
+        if (Stream is not { } stream)
+            return;
+        if (_host.GetPlace() is { } place)
+        {
+            stream.Note(place);
+            stream.Writer.TryWriteHere();
+
+            // What the system had before appendfsync became "always" is not on the disk yet.
+            if (stream.IsAlways && !_keepsByFsync)
+                _keptOffsets.Reset();
+            _keepsByFsync = stream.IsAlways;
+            _keptOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
+            if (_keptOffsets.Reached < replicationOffset)
+                stream.Writer.Await();
+        }
+
+        if (isComplete)
+        {
+            // Await comes first, so that any progress after the reading of the offset is reported.
+            if (_host.AwaitsFsync)
+                stream.Writer.Await();
+            _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
+        }
+
+        if (!_atRoundEnd.Takes(stream))
+            stream.EndTurn();
+
+        // The writer reports an error only once, and it may have failed since the turn began.
+        if (!_commits.IsEmpty && stream.Writer.Error is not null)
+            _commits.Look();
+    }
+
+    /// <summary>Notes the replication position behind what was appended, in a shard with a quorum.</summary>
+    public void NotePlace()
+    {
+        if (Stream is { } stream && _host.GetPlace() is { } place)
+            stream.Note(place);
+    }
+
+    /// <summary>Blocks until the disk has everything. Returns what is wrong, or null.</summary>
+    public string? Flush()
+    {
+        if (Stream is not { } stream)
+            return null;
+        NotePlace();
+        var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
+        _commits.Look();
+        return error;
+    }
+
+    /// <summary>On a turn of its own: fsyncs what clients have written with <c>always</c>, and answers them.</summary>
+    private void Fsync()
+    {
+        if (Stream is not { } stream)
+            return;
+        if (stream.Writer.TryFsyncHere())
+            OnProgress();
+        else
+            _atRoundEnd.Leave(stream);
+    }
+
+    private void OnProgress()
+    {
+        if (Stream is not { } stream)
+            return;
+        if (_monitor.Observe(stream) && stream.IsDoubtful)
+            _needsRewrite();
+        _commits.Look();
+        _host.Engine.Events.FsyncProgressed(_context.UnixMs);
+        if (_commits.IsEmpty && !_host.AwaitsFsync)
+            stream.Writer.AwaitNothing();
+    }
+}

@@ -1,0 +1,49 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>Looks ahead in a file of commands that is being replayed: for its real end, and for the checksum of a block.</summary>
+internal sealed class AofFileReader
+{
+    private readonly IDiskFile _file;
+    private readonly byte[] _chunk = new byte[64 * 1024];
+
+    /// <param name="file">The file.</param>
+    /// <param name="from">Where its commands begin.</param>
+    /// <param name="size">Its size.</param>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public AofFileReader(IDiskFile file, long from, long size)
+    {
+        _file = file;
+        for (End = size; End > from;)
+        {
+            var start = Math.Max(from, End - _chunk.Length);
+            var last = Read(start, End - start).LastIndexOfAnyExcept((byte)0);
+            End = start + last + 1;
+            if (last >= 0)
+                break;
+        }
+    }
+
+    /// <summary>
+    /// The size without the zeros at the end. After a loss of power a file can be longer than the data that reached the disk; every complete command and line ends with a line feed.
+    /// </summary>
+    public long End { get; }
+
+    /// <summary>The checksum of a part of the file.</summary>
+    /// <param name="offset">Where it begins.</param>
+    /// <param name="length">Its length.</param>
+    /// <param name="known">What the caller has already read from <paramref name="offset"/> on.</param>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public AofChecksum Sum(long offset, long length, ReadOnlySpan<byte> known)
+    {
+        var checksum = default(AofChecksum).With(known[..(int)Math.Min(known.Length, length)]);
+        while (checksum.Length < length && Read(offset + checksum.Length, length - checksum.Length) is { IsEmpty: false } piece)
+            checksum = checksum.With(piece);
+        return checksum;
+    }
+
+    private ReadOnlySpan<byte> Read(long offset, long lengthMax) =>
+        _chunk.AsSpan(0, _file.Read(_chunk.AsSpan(0, (int)Math.Min(_chunk.Length, lengthMax)), offset));
+}

@@ -1,0 +1,223 @@
+using System.Text;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Loads the append-only file of a node, and opens it for what comes. Where there is none yet, the first base is written from the RDB file if there is one, else from no data: so turning
+/// <c>appendonly</c> on in the settings loses nothing. (Redis begins with no data then.)
+/// </summary>
+/// <param name="machine">The node's machine.</param>
+/// <param name="directory">The append-only file.</param>
+/// <param name="store">Where to, empty.</param>
+/// <param name="use">What the access clocks of keys mean.</param>
+/// <param name="settings">The files of the node.</param>
+/// <param name="replaySettings">Settings for the engine that replays commands.</param>
+/// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
+/// <param name="log">Where to say what happens.</param>
+internal sealed class AofLoad(
+    Machine machine, AofDirectory directory, Store store, IKeyUse use, PersistenceSettings settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
+{
+    private readonly long _startedAtMs = machine.Clock.UnixMs();
+    private readonly StoreLoader _loader = new(store, use: use);
+    private long _loadedBytes;
+    private long _totalBytes;
+    private long _filesLoaded;
+    private bool _isDamaged;
+    private IReadOnlyList<byte[]> _functions = [];
+
+    /// <inheritdoc/>
+    public Store Store => store;
+
+    /// <inheritdoc/>
+    public LoadingFacts Facts => rdb is not null && _filesLoaded == 0
+        ? rdb.Facts
+        : new LoadingFacts(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
+
+    /// <inheritdoc/>
+    public long KeyCount
+    {
+        get
+        {
+            var keys = 0L;
+            for (var index = 0; index < store.DatabaseCount; index++)
+                keys += store[index].Count;
+            return keys;
+        }
+    }
+
+    /// <inheritdoc/>
+    public long ExpiredCount => 0;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<byte[]> FunctionLibraries => _functions;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
+
+    /// <inheritdoc/>
+    public (ReplicationId Id, long Offset, int StreamDatabase)? History { get; private set; }
+
+    /// <inheritdoc/>
+    public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
+
+    /// <summary>The node runs, and its writer has the files: they are only read.</summary>
+    public bool IsLive { get; init; }
+
+    /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
+    public bool IsSameBoot { get; init; }
+
+    /// <summary>After loading: the increment to go on with. <see cref="TakeIncrement"/> passes it on.</summary>
+    public IAofFile? Increment { get; private set; }
+
+    /// <inheritdoc/>
+    public string? Load(CancellationToken cancellation = default)
+    {
+        var path = directory.ManifestPath;
+        try
+        {
+            if (!IsLive)
+            {
+                directory.Load();
+                directory.RemoveUseless();
+            }
+
+            if (directory.Manifest.IsEmpty)
+                return LoadWithoutFiles(cancellation);
+            using (var replay = new AofReplay(machine.Clock, store, replaySettings) { VerifiesChecksums = settings.Checksum })
+            {
+                var files = directory.Manifest.Loaded.ToList();
+                Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
+
+                // An increment that could not be taken into use may follow the last one, without a command.
+                var last = files.FindLast(file => LengthOf(file) > 0);
+                foreach (var file in files)
+                {
+                    path = directory.PathOf(file.Name);
+                    LoadFile(replay, path, isLast: file == last, cancellation);
+                    _filesLoaded++;
+                }
+
+                if (replay.Place is { } place && ReplicationId.TryParse(Encoding.ASCII.GetBytes(place.History), out var id))
+                    History = (id, place.Offset, place.Database);
+                _functions = replay.FunctionLibraries;
+                if (replay.FailedCount > 0)
+                    log.Warning("{0} commands of the append-only file were answered by errors and have changed nothing", replay.FailedCount);
+            }
+
+            path = directory.DirectoryPath;
+            Increment = IsLive ? null : directory.Continue();
+            return null;
+        }
+        catch (Exception e) when (e is AofFormatException or RdbFormatException or IOException or UnauthorizedAccessException)
+        {
+            _isDamaged = e is AofFormatException or RdbFormatException;
+            return $"{path}: {e.Message}";
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Increment?.Dispose();
+        store.Dispose();
+    }
+
+    /// <summary>Gives the increment away.</summary>
+    public IAofFile TakeIncrement()
+    {
+        var increment = Increment!;
+        Increment = null;
+        return increment;
+    }
+
+    private long LengthOf(AofFileInfo file) => machine.Disk.GetLength(directory.PathOf(file.Name));
+
+    private string? LoadWithoutFiles(CancellationToken cancellation)
+    {
+        if (rdb is not null)
+        {
+            log.Info("There is no append-only file yet: it begins with the data of the RDB file");
+            if (rdb.Load(cancellation) is { } error)
+                return error;
+            _functions = rdb.FunctionLibraries;
+        }
+
+        var snapshot = store.TryBeginSnapshot() ?? throw new InvalidOperationException("A store that nobody uses has room for a snapshot.");
+        using (snapshot)
+        {
+            var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, _startedAtMs / 1000, store.UsedMemory, null) { FunctionLibraries = _functions, IsAofBase = true };
+            var file = directory.NextBase(RewriteKind.BaseOnly);
+            try
+            {
+                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use), machine.Clock, machine.Workers), cancellation);
+            }
+            catch
+            {
+                file.Discard();
+                throw;
+            }
+        }
+
+        Increment = directory.Continue();
+        return null;
+    }
+
+    private void LoadFile(AofReplay replay, string path, bool isLast, CancellationToken cancellation)
+    {
+        using var handle = machine.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var size = handle.Length;
+        Span<byte> magic = stackalloc byte[8];
+        var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
+
+        // Empty or zeroed, it would pass for a file without commands.
+        if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
+            throw new AofFormatException("the base does not begin like an RDB file");
+        var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
+        var end = replay.Run(handle, from, size, bytes => Interlocked.Add(ref _loadedBytes, bytes), cancellation);
+        if (end == size)
+            return;
+        if (!isLast)
+            throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
+        if (IsSameBoot && AofEnd.IsZeroed(handle, end))
+            throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
+        if (!settings.LoadTruncated)
+            throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
+        log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
+        handle.SetLength(end);
+        handle.Sync();
+    }
+
+    /// <summary>Loads the RDB at the beginning of a file; returns where it ends.</summary>
+    private long LoadRdb(AofReplay replay, IDiskFile handle, CancellationToken cancellation)
+    {
+        // Expired keys stay: commands behind them count on it.
+        var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Checksum });
+        var chunk = new byte[1024 * 1024];
+        for (long at = 0; ;)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var length = handle.Read(chunk, at);
+            if (length == 0)
+                break;
+            var used = reader.Feed(chunk.AsSpan(0, length));
+            at += used;
+            Interlocked.Add(ref _loadedBytes, used);
+            if (used < length || reader.IsFinished)
+                break;
+        }
+
+        reader.Complete();
+        if (replay.LoadFunctions(_loader.FunctionLibraries) is { } error)
+            throw new AofFormatException($"a library of functions: {error}");
+        return reader.Position;
+    }
+}

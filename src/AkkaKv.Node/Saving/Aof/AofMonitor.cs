@@ -1,0 +1,50 @@
+using AkkaKv.Commands;
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>Shows the operator how the disk of the append-only file is doing: errors, stalls and latency. Used on the keyspace's turn.</summary>
+internal sealed class AofMonitor(ILog log)
+{
+    private string? _shownError;
+    private bool _isStalled;
+
+    /// <summary>How often replies have waited long for the disk.</summary>
+    public long Delays { get; private set; }
+
+    /// <summary>Gives the longest write and fsync since the last call to the engine's latency monitor.</summary>
+    public static void ObserveLatency(AofStream stream, CommandEngine engine, long nowMs)
+    {
+        var (write, fsync) = stream.Writer.TakeLongest();
+        engine.ObserveLatency("aof-write", write, nowMs);
+        if (stream.Writer.Policy == FsyncPolicy.Always)
+            engine.ObserveLatency("aof-fsync-always", fsync, nowMs);
+    }
+
+    /// <summary>Another stream begins.</summary>
+    public void Reset() => _shownError = null;
+
+    /// <summary>Logs errors and stalls as they come and go. Returns whether the disk works.</summary>
+    public bool Observe(AofStream stream)
+    {
+        var error = stream.Writer.Error;
+        if (error != _shownError)
+        {
+            if (error is not null)
+                log.Error("Error writing to the AOF file: {0}. Writes of clients are refused until it succeeds again.", error);
+            else
+                log.Warning("AOF write error looks solved, writes of clients are taken again.");
+            _shownError = error;
+        }
+
+        var isStalled = stream.IsStalled && stream.Writer.Policy != FsyncPolicy.Always;
+        if (isStalled && !_isStalled)
+        {
+            Delays++;
+            log.Warning("Asynchronous AOF fsync is taking too long (disk is busy?). Replies to writes wait until it is done.");
+        }
+
+        _isStalled = isStalled;
+        return error is null;
+    }
+}

@@ -1,0 +1,143 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// The open file and how much of the stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the offsets.
+/// </summary>
+/// <remarks>
+/// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are fsynced. After a failed fsync
+/// nobody knows which of them the disk has, so they are cut off and written again.
+/// </remarks>
+internal sealed class AofOutput
+{
+    private readonly IClock _clock;
+    private readonly ReplicationCursor _next;
+    private readonly ReplicationCursor _unsynced;
+    private readonly AofBlockWriter _blocks;
+    private IAofFile _file;
+    private long _fsyncedLength;
+    private long _written;
+    private long _fsynced;
+    private int _doubts;
+    private long _writeNanosecondsMax;
+    private long _fsyncNanosecondsMax;
+
+    /// <param name="stream">The stream. The file gets what is appended from now on.</param>
+    /// <param name="file">The first file.</param>
+    /// <param name="clock">Measures writes and fsyncs.</param>
+    public AofOutput(ReplicationBuffer stream, IAofFile file, IClock clock)
+    {
+        _next = stream.OpenCursor(stream.EndOffset, lagMax: 0);
+        _unsynced = stream.OpenCursor(stream.EndOffset, lagMax: 0);
+        _blocks = new AofBlockWriter(stream.OpenCursor(stream.EndOffset, lagMax: 0));
+        (_written, _fsynced) = (stream.EndOffset, stream.EndOffset);
+        (_file, _fsyncedLength, _clock) = (file, file.Length, clock);
+    }
+
+    /// <summary>The file that takes the stream at present.</summary>
+    public IAofFile File => Volatile.Read(ref _file);
+
+    /// <summary>Up to where the operating system has the stream.</summary>
+    public long Written => Volatile.Read(ref _written);
+
+    /// <summary>Up to where the disk has it.</summary>
+    public long Fsynced => Volatile.Read(ref _fsynced);
+
+    /// <summary>Whether some written bytes await an fsync.</summary>
+    public bool HasUnsynced => _written > _fsynced;
+
+    /// <summary>How often an fsync has failed over bytes that could not be written again. Only a rewrite makes sure of those.</summary>
+    public int Doubts => Volatile.Read(ref _doubts);
+
+    /// <summary>Whether the last fsync failed.</summary>
+    public bool IsFsyncFailing { get; private set; }
+
+    /// <summary>The longest write and the longest fsync since the last call, in nanoseconds. Safe from any thread.</summary>
+    public (long Write, long Fsync) TakeLongest() =>
+        (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _fsyncNanosecondsMax, 0));
+
+    /// <summary>Writes the next bytes of the stream as one block.</summary>
+    /// <param name="length">How many.</param>
+    /// <param name="keepsUntilFsync">Whether they stay in memory until they are fsynced.</param>
+    /// <exception cref="IOException">The disk is full or broken. No offset has moved.</exception>
+    public void Write(long length, bool keepsUntilFsync)
+    {
+        var start = _clock.Nanoseconds;
+        _blocks.Write(_file, _next, length);
+        Volatile.Write(ref _written, _next.Offset);
+        if (!keepsUntilFsync)
+            _unsynced.GoTo(_next);
+        Remember(ref _writeNanosecondsMax, start);
+    }
+
+    /// <summary>Fsyncs on this thread.</summary>
+    /// <exception cref="IOException">The disk is broken. <see cref="Written"/> has gone back, or <see cref="Doubts"/> has grown.</exception>
+    public void Fsync()
+    {
+        var start = _clock.Nanoseconds;
+        try
+        {
+            _file.Fsync();
+        }
+        catch (IOException)
+        {
+            IsFsyncFailing = true;
+            WriteAgain();
+            throw;
+        }
+
+        IsFsyncFailing = false;
+        _unsynced.GoTo(_next);
+        _fsyncedLength = _file.Length;
+        Volatile.Write(ref _fsynced, _written);
+        Remember(ref _fsyncNanosecondsMax, start);
+    }
+
+    /// <summary>Takes over the result of an fsync that ran in the background.</summary>
+    public void Apply(in BackgroundFsync.Result fsync)
+    {
+        Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
+        if (fsync.Failure is not null)
+        {
+            // The bytes are not in memory any more.
+            Interlocked.Increment(ref _doubts);
+            IsFsyncFailing = true;
+            return;
+        }
+
+        _fsyncedLength = fsync.Length;
+        Volatile.Write(ref _fsynced, fsync.Offset);
+    }
+
+    /// <summary>Closes the file, which must be fsynced, and continues in another.</summary>
+    public void SwitchTo(IAofFile next)
+    {
+        _file.Dispose();
+        Volatile.Write(ref _file, next);
+        _fsyncedLength = next.Length;
+    }
+
+    /// <summary>The system reports a failed fsync only once and may have dropped the pages, so the bytes that are still in memory are written again.</summary>
+    private void WriteAgain()
+    {
+        if (_unsynced.Offset != _fsynced)
+        {
+            Interlocked.Increment(ref _doubts);
+            return;
+        }
+
+        _blocks.TakeBack(_file, _fsyncedLength);
+        _next.GoTo(_unsynced);
+        Volatile.Write(ref _written, _fsynced);
+    }
+
+    private void Remember(ref long max, long start)
+    {
+        var nanoseconds = _clock.Nanoseconds - start;
+        if (nanoseconds > Volatile.Read(ref max))
+            Interlocked.Exchange(ref max, nanoseconds);
+    }
+}

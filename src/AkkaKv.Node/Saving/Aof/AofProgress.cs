@@ -1,0 +1,28 @@
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>Tells the keyspace that the writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
+/// <param name="keyspace">The keyspace's mailbox.</param>
+/// <param name="look">What the keyspace does then.</param>
+internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork
+{
+    private int _isPosted;
+
+    /// <summary>Posts the message, unless it is on its way already. Safe from any thread.</summary>
+    public void Tell()
+    {
+        if (Interlocked.Exchange(ref _isPosted, 1) == 0)
+            keyspace.Post(this);
+    }
+
+    /// <summary>Another writer begins.</summary>
+    public void Reset() => Volatile.Write(ref _isPosted, 0);
+
+    /// <inheritdoc/>
+    public void Execute(KeyspaceTurn turn)
+    {
+        Interlocked.Exchange(ref _isPosted, 0);
+        look();
+    }
+}

@@ -1,0 +1,216 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Replays files of commands into a store, as a replica executes its master's stream: by an engine of its own, on whatever thread it is called.
+/// </summary>
+internal sealed class AofReplay : IDisposable
+{
+    private const int ChunkSize = 1024 * 1024;
+
+    private readonly CommandEngine _engine;
+    private readonly IClock _clock;
+    private readonly ReplayHost _host;
+    private readonly RequestBatch _batch = new();
+    private byte[] _buffer = new byte[ChunkSize];
+    private AofPlace? _place;
+    private bool _hasRest;
+
+    /// <param name="clock">The time at which commands are executed.</param>
+    /// <param name="store">Where to.</param>
+    /// <param name="settings">Settings of its own.</param>
+    public AofReplay(IClock clock, Store store, ServerSettings settings)
+    {
+        // The limits were kept when the commands were executed first.
+        settings.MaxMemory = 0;
+        (_clock, _host) = (clock, new ReplayHost(clock));
+        _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
+    }
+
+    /// <summary>Whether a wrong checksum is an error.</summary>
+    public bool VerifiesChecksums { get; init; } = true;
+
+    /// <summary>Where the data stand; null: nobody noted it behind the last command.</summary>
+    public AofPlace? Place => _hasRest ? null : _place;
+
+    /// <summary>Commands that answered an error. Redis passes over them, too.</summary>
+    public long FailedCount { get; private set; }
+
+    /// <summary>The texts of all libraries of functions that were loaded.</summary>
+    public IReadOnlyList<byte[]> FunctionLibraries => _engine.Definitions.GetFunctionLibraries();
+
+    /// <summary>Loads libraries that stood in an RDB; returns what is wrong, or null.</summary>
+    public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
+
+    /// <summary>Replays a file.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="from">Where its commands begin.</param>
+    /// <param name="size">Where it ends.</param>
+    /// <param name="progressed">Called with the number of bytes of each part that is done.</param>
+    /// <param name="cancellation">Nobody wants the data any more.</param>
+    /// <returns>Up to where it is whole: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. Nothing of a block that is cut short is executed.</returns>
+    /// <exception cref="AofFormatException">It is damaged; the message says where. What stands before that has been executed.</exception>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
+    public long Run(IDiskFile file, long from, long size, Action<long>? progressed = null, CancellationToken cancellation = default)
+    {
+        var session = _engine.Connect(_host, "", "", NowMs);
+        session.Kind = SessionKind.Master;
+        session.IsAuthenticated = true;
+        var reader = new AofFileReader(file, from, size);
+        size = reader.End;
+        var wholeUntil = from;
+        var (bufferAt, length) = (from, 0);
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var read = file.Read(_buffer.AsSpan(length, (int)Math.Min(_buffer.Length - length, size - bufferAt - length)), bufferAt + length);
+            length += read;
+            var isEnd = read == 0 || bufferAt + length >= size;
+            var done = Consume(session, reader, _buffer.AsSpan(0, length), bufferAt, ref wholeUntil, out var needed, out var isTorn);
+            progressed?.Invoke(done);
+            if (isTorn)
+                return End(session, bufferAt + done, wholeUntil);
+            if (isEnd)
+                return EndAtIncomplete(session, file, bufferAt + done, size, wholeUntil);
+            _buffer.AsSpan(done, length - done).CopyTo(_buffer);
+            (bufferAt, length) = (bufferAt + done, length - done);
+
+            // What a length asks for is given only if the file has as much.
+            if (needed > size - bufferAt)
+                return EndAtIncomplete(session, file, bufferAt, size, wholeUntil);
+            if (needed > _buffer.Length)
+                Array.Resize(ref _buffer, checked((int)Math.Max(needed, Math.Min(Array.MaxLength, _buffer.Length * 2L))));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _engine.Dispose();
+
+    private long NowMs => _clock.UnixMs();
+
+    /// <summary>Executes what is whole; returns how many bytes that is.</summary>
+    private int Consume(ClientSession session, AofFileReader reader, Span<byte> bytes, long bufferAt, ref long wholeUntil, out long needed, out bool isTorn)
+    {
+        var (start, position) = (0, 0);
+        (needed, isTorn) = (1, false);
+        while (position < bytes.Length)
+        {
+            var item = ScanAt(bytes[position..], bufferAt + position, out var length);
+            if (item == AofItem.Incomplete)
+            {
+                needed = length;
+                break;
+            }
+
+            if (item == AofItem.Command)
+            {
+                position += (int)length;
+                continue;
+            }
+
+            isTorn = BeginsTornBlock(reader, bytes[position..], (int)length, bufferAt + position);
+            if (isTorn)
+                break;
+            Execute(session, start, position, bufferAt, ref wholeUntil);
+            if (session.Transaction is null && AofPlace.TryRead(bytes.Slice(position, (int)length), _place, out var place))
+                (_place, _hasRest) = (place, false);
+            start = position += (int)length;
+        }
+
+        Execute(session, start, position, bufferAt, ref wholeUntil);
+        if (session.Transaction is null)
+            wholeUntil = bufferAt + position;
+        return position;
+    }
+
+    /// <summary>If an annotation is a checksum line, verifies its block before anything of that is executed. True: the file ends inside the block.</summary>
+    private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
+    {
+        if (!AofChecksum.Begins(bytes))
+            return false;
+        if (!AofChecksum.TryRead(bytes[..lineLength], offset, out var expected))
+            return VerifiesChecksums ? throw At(offset, "a checksum line is damaged, or bytes before it were added or removed,") : false;
+        if (expected.Length > reader.End - offset - lineLength)
+            return true;
+        if (VerifiesChecksums && reader.Sum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
+            throw At(offset, "wrong checksum of the commands");
+        return false;
+    }
+
+    private static AofItem ScanAt(ReadOnlySpan<byte> bytes, long offset, out long length)
+    {
+        try
+        {
+            return AofCommandScanner.Scan(bytes, out length);
+        }
+        catch (AofFormatException e)
+        {
+            throw At(offset, e.Message);
+        }
+    }
+
+    private void Execute(ClientSession session, int start, int end, long bufferAt, ref long wholeUntil)
+    {
+        if (start == end)
+            return;
+        _batch.Clear();
+        var status = new RequestParser { BulkLengthMax = long.MaxValue }.Parse(_buffer, start, end, _batch, out var consumed);
+        if (status != ParseStatus.Ok || consumed != end)
+            throw At(bufferAt + consumed, "it cannot be read");
+        var now = NowMs;
+        for (var (index, offset) = (0, bufferAt + start); index < _batch.Count; index++)
+        {
+            var request = _batch[index];
+            if (session.Transaction is null)
+                wholeUntil = offset;
+            if (_engine.Table.FindForCall(request) is null)
+                throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
+            var errors = session.Reply.ErrorCount;
+            if (_engine.Execute(session, request, now) != ExecutionResult.Continue)
+                throw At(offset, $"the command '{Encoding.Latin1.GetString(request[0])}' cannot be replayed");
+            if (session.Reply.ErrorCount != errors)
+                FailedCount++;
+
+            // Neither SELECT nor a transaction that is still open has changed the data.
+            _hasRest = _hasRest || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
+            offset += request.Raw.Length;
+        }
+
+        session.Output.Clear();
+    }
+
+    private long EndAtIncomplete(ClientSession session, IDiskFile file, long at, long size, long wholeUntil)
+    {
+        if (at < size)
+        {
+            // The buffer begins with what is incomplete.
+            var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
+            var length = file.Read(rest, at);
+            if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))
+                throw At(at, "a length is damaged: other commands stand where its argument should be");
+        }
+
+        return End(session, at, wholeUntil);
+    }
+
+    private long End(ClientSession session, long at, long wholeUntil)
+    {
+        session.IsAuthenticated = false;
+        var isOpen = session.Transaction is not null;
+        _engine.Disconnect(session);
+        return isOpen ? wholeUntil : at;
+    }
+
+    private static AofFormatException At(long offset, string what) => new(string.Create(CultureInfo.InvariantCulture, $"{what} at offset {offset}"));
+}

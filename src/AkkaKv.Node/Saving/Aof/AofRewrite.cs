@@ -1,0 +1,142 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Rewrites of the append-only file, without a fork: the data as of now are written as a new base between the requests, as BGSAVE does, while commands go on in an increment of their
+/// own. The manifest is replaced when the base is whole; a rewrite that fails leaves everything loadable. Used on the keyspace's turn.
+/// </summary>
+/// <param name="context">The node.</param>
+/// <param name="settings">The format of the base.</param>
+/// <param name="directory">The files.</param>
+/// <param name="schedule">Learns of each attempt.</param>
+/// <param name="switched">Called when the stream goes on in a new increment.</param>
+/// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
+internal sealed class AofRewrite(
+    SavingContext context, PersistenceSettings settings, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
+{
+    private RewriteKind _kind;
+
+    /// <summary>Whether one runs.</summary>
+    public bool IsRunning => Running is not null;
+
+    /// <summary>How long the last one took; -1: there was none.</summary>
+    public long LastSeconds { get; private set; } = -1;
+
+    /// <summary>For how long one has been running; -1: none runs.</summary>
+    public long CurrentSeconds => Running is { } running ? (long)running.Elapsed.TotalSeconds : -1;
+
+    /// <summary>Whether the last one succeeded.</summary>
+    public bool LastOk { get; private set; } = true;
+
+    /// <summary>How many have begun.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>Keys written so far.</summary>
+    public long KeyCount => Running?.KeyCount ?? 0;
+
+    /// <summary>Keys to be written.</summary>
+    public long KeysTotal => Running?.KeysTotal ?? 0;
+
+    private BackgroundSave? Running
+    {
+        get => context.Running.AofBase;
+        set => context.Running.AofBase = value;
+    }
+
+    /// <summary>Begins one, between two commands; false if that is not possible now: then it is scheduled.</summary>
+    /// <param name="kind">How the base goes together with the commands of its time.</param>
+    /// <param name="stream">With <see cref="RewriteKind.Continued"/> the stream, which goes on in a new increment.</param>
+    public bool TryBegin(RewriteKind kind, AofStream? stream)
+    {
+        if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
+            if (!schedule.IsScheduled)
+                context.Log.Warning("The append-only file cannot be rewritten yet: too many snapshots are being taken at this moment");
+            schedule.IsScheduled = true;
+            return false;
+        }
+
+        schedule.IsScheduled = false;
+        Count++;
+        _kind = kind;
+        var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, context.UnixMs / 1000, context.Engine.Store.UsedMemory, null)
+        {
+            FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
+            IsAofBase = true,
+        };
+        var format = new RdbFormat(settings.Compress, settings.Checksum, context.Engine.KeyUseAt(context.UnixMs));
+        var dump = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
+        var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);
+        Running = save;
+        context.Log.Info("Background append only file rewriting started");
+        if (kind != RewriteKind.Continued)
+        {
+            save.Start();
+            return true;
+        }
+
+        var last = directory.Manifest.Increments[^1];
+        stream!.SwitchTo(() => directory.BeginIncrement(last), error => context.Keyspace.Post(new StreamSwitched(this, save, error)));
+        return true;
+    }
+
+    /// <summary>One that runs is not wanted any more; everything stays as it is.</summary>
+    public void Cancel()
+    {
+        if (Running is not { } running)
+            return;
+        Running = null;
+        running.Cancel();
+        context.Log.Info("The rewriting of the append-only file was cancelled");
+    }
+
+    private void OnFinished(BackgroundSave save, string? error)
+    {
+        if (save == Running)
+            End(save, error);
+    }
+
+    private void End(BackgroundSave save, string? error)
+    {
+        Running = null;
+        LastSeconds = (long)save.Elapsed.TotalSeconds;
+        LastOk = error is null;
+        if (error is null)
+        {
+            schedule.Succeeded();
+            context.Log.Info("Background AOF rewrite finished successfully");
+        }
+        else
+        {
+            schedule.Failed(context.Machine.Clock.MonotonicMs, directory.Manifest.Increments.Count);
+            context.Log.Error("Background AOF rewrite failed: {0}", error);
+        }
+
+        finished(_kind, error is null);
+    }
+
+    private void OnSwitched(BackgroundSave save, string? error)
+    {
+        switched();
+        if (Running != save)
+            return;
+        if (error is null)
+        {
+            save.Start();
+            return;
+        }
+
+        save.Drop();
+        End(save, $"the new increment cannot be made: {error}");
+    }
+
+    private sealed class StreamSwitched(AofRewrite rewrite, BackgroundSave save, string? error) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn) => rewrite.OnSwitched(save, error);
+    }
+}

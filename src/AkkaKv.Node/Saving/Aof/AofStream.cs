@@ -1,0 +1,142 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// The stream of commands on its way to the append-only file, on the keyspace's side: what is appended waits in memory for the writer. Used on the keyspace's turn.
+/// </summary>
+internal sealed class AofStream
+{
+    /// <summary>When the disk has been at one thing for so long while replies wait for it, the operator is told.</summary>
+    private const long StallMs = 1000;
+
+    private readonly ReplicationBuffer _queue = new() { SizeMax = 1 };
+    private readonly AofWriter _writer;
+    private readonly IClock _clock;
+    private long _wokenAt;
+    private long _annotatedSecond;
+    private bool _isInsideCommand;
+    private AofPlace? _place;
+    private long _notedAt;
+    private int _doubtsAtSwitch;
+    private int _doubtsSettled;
+
+    /// <param name="machine">Gives the clock and the workers.</param>
+    /// <param name="file">Where it goes.</param>
+    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="changed">Called on another thread when somebody waits and something was written, and when errors come or go.</param>
+    public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
+    {
+        _queue.Start(0);
+        _writer = new AofWriter(machine, _queue, file, policy, changed);
+        _clock = machine.Clock;
+    }
+
+    /// <summary>The writer.</summary>
+    public AofWriter Writer => _writer;
+
+    /// <summary>The offset of the last byte of the stream.</summary>
+    public long EndOffset => _queue.EndOffset;
+
+    /// <summary>Bytes that wait to be written.</summary>
+    public long WaitingBytes => _queue.EndOffset - _writer.Written;
+
+    /// <summary>Memory of what waits, in bytes.</summary>
+    public long MemoryUsage => _queue.MemoryUsage;
+
+    /// <summary>Up to where clients that wrote may be answered.</summary>
+    public long AnswerableOffset => IsAlways ? _writer.Fsynced : _writer.Written;
+
+    /// <summary>Whether an fsync has failed over bytes that could not be written again. A later fsync says nothing about them; only a rewrite does.</summary>
+    public bool IsDoubtful => _writer.Doubts != _doubtsSettled;
+
+    /// <summary>Up to where the stream is known to survive a loss of power.</summary>
+    public long DurableOffset => _writer.Fsynced is var fsynced && !IsDoubtful ? fsynced : 0;
+
+    /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
+    public bool HasTimestamps { get; set; }
+
+    /// <summary>Whether the disk must have what was written before anybody is answered.</summary>
+    public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
+
+    /// <summary>Whether replies to writes have been waiting for long, because the disk is busy.</summary>
+    public bool IsStalled =>
+        EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
+
+    /// <summary>
+    /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With <c>always</c> the disk must have it,
+    /// and readers wait for that, too.
+    /// </summary>
+    /// <param name="isAfterWrite">It belongs to a request that wrote, or follows one.</param>
+    public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
+
+    /// <summary>A piece of a command.</summary>
+    public void Append(ReadOnlySpan<byte> bytes, long nowMs)
+    {
+        if (!_isInsideCommand)
+        {
+            _isInsideCommand = true;
+            if (HasTimestamps && nowMs / 1000 != _annotatedSecond)
+                Annotate(nowMs / 1000);
+        }
+
+        _queue.Append(bytes);
+    }
+
+    /// <summary>A command, or a transaction, has been appended whole.</summary>
+    public void EndOfCommand()
+    {
+        _isInsideCommand = false;
+        if (_notedAt == 0)
+            _writer.Release(_queue.EndOffset);
+    }
+
+    /// <summary>Notes where the data stand behind what was appended. The file gets nothing more of the stream before the next note, so that it always ends with one.</summary>
+    public void Note(in AofPlace place)
+    {
+        if (place == _place && _notedAt == _queue.EndOffset)
+            return;
+        Span<byte> line = stackalloc byte[AofPlace.LineLengthMax];
+        var isShort = _place is { } before && before.History == place.History && before.Database == place.Database;
+        _queue.Append(line[..place.Write(line, isShort)]);
+        _place = place;
+        _notedAt = _queue.EndOffset;
+        _writer.Release(_notedAt);
+    }
+
+    /// <summary>The keyspace's turn ends: the writer gets to know of what was appended.</summary>
+    public void EndTurn()
+    {
+        if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
+            return;
+        _wokenAt = _queue.EndOffset;
+        _writer.Wake();
+    }
+
+    /// <summary>The stream goes on in another file from here.</summary>
+    public void SwitchTo(Func<IAofFile> open, Action<string?> done)
+    {
+        _annotatedSecond = 0;
+        _place = null;
+        _doubtsAtSwitch = _writer.Doubts;
+        _writer.Add(new AofOrder.Switch(EndOffset, open, done));
+    }
+
+    /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>
+    public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
+
+    /// <summary>Nothing more comes.</summary>
+    public void End() => _writer.Add(new AofOrder.End(EndOffset));
+
+    private void Annotate(long second)
+    {
+        _annotatedSecond = second;
+        Span<byte> line = stackalloc byte[32];
+        Encoding.ASCII.TryGetBytes(string.Create(CultureInfo.InvariantCulture, $"#TS:{second}\r\n"), line, out var length);
+        _queue.Append(line[..length]);
+    }
+}

@@ -1,0 +1,338 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Decides when, and on which thread, the stream of commands is written and fsynced. What fails is tried again until it succeeds; meanwhile <see cref="Error"/> says what is wrong, and the
+/// unwritten bytes wait in memory.
+/// </summary>
+/// <remarks>
+/// It has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one order. Writing a few bytes takes no longer than waking the
+/// worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
+/// </remarks>
+internal sealed class AofWriter
+{
+    /// <summary>More than this is not written on the keyspace's thread, for which every client waits.</summary>
+    private const int HereBytesMax = 64 * 1024;
+
+    /// <summary>After a write that took this long, the keyspace's thread leaves the disk to the worker for <see cref="SpareMs"/>.</summary>
+    private const long SlowWriteMs = 10;
+
+    /// <summary>The same for an fsync.</summary>
+    private const long SlowFsyncMs = 25;
+
+    private const long SpareMs = 1000;
+
+    private const int Busy = 0;
+    private const int Idle = 1;
+    private const int Gathering = 2;
+
+    private readonly IClock _clock;
+    private readonly IWorkers _workers;
+    private readonly IWorker _worker;
+    private readonly Lock _work = new();
+    private readonly AofOutput _output;
+    private readonly BackgroundFsync _background;
+    private readonly AofPacing _pacing = new();
+    private readonly AofOrders _orders = new();
+    private readonly Action _changed;
+    private long _released;
+    private long _urgentUntil;
+    private long _busySinceMs;
+    private long _spareUntilMs;
+    private int _state = Idle;
+    private int _isAwaited;
+    private int _failures;
+    private string? _error;
+    private int _policy;
+    private bool _isFsyncSuspended;
+
+    /// <summary>The worker keeps the file from one step to the next until it sleeps, and for good when it has closed it. Guarded by <see cref="_work"/>.</summary>
+    private bool _workerHasFile;
+
+    /// <param name="machine">Gives the clock and the workers.</param>
+    /// <param name="stream">The stream. The file gets what is appended from now on.</param>
+    /// <param name="file">Where it goes.</param>
+    /// <param name="policy"><c>appendfsync</c>.</param>
+    /// <param name="changed">Called on the writing thread after progress that is awaited (<see cref="Await"/>), and when an error comes or goes.</param>
+    public AofWriter(Machine machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
+    {
+        (_clock, _workers, _policy, _changed) = (machine.Clock, machine.Workers, (int)policy, changed);
+        _output = new AofOutput(stream, file, _clock);
+        _worker = _workers.StartWorker("aof-writer", Step);
+        _background = new BackgroundFsync(_workers, _worker.Wake);
+    }
+
+    /// <inheritdoc cref="AofOutput.Written"/>
+    public long Written => _output.Written;
+
+    /// <inheritdoc cref="AofOutput.Fsynced"/>
+    public long Fsynced => _output.Fsynced;
+
+    /// <inheritdoc cref="AofOutput.Doubts"/>
+    public int Doubts => _output.Doubts;
+
+    /// <summary>The length of the file.</summary>
+    public long FileLength => _output.File.Length;
+
+    /// <summary>What is wrong with the disk at present; null: nothing.</summary>
+    public string? Error => Volatile.Read(ref _error);
+
+    /// <summary>When the present write began, or the present fsync for which writes wait, by <see cref="IClock.MonotonicMs"/>; 0: there is none.</summary>
+    public long BusySinceMs => Volatile.Read(ref _busySinceMs);
+
+    /// <summary>Whether a write or an fsync is under way.</summary>
+    public bool IsAtDisk => BusySinceMs != 0 || _background.IsRunning;
+
+    /// <summary><c>appendfsync</c>.</summary>
+    public FsyncPolicy Policy
+    {
+        get => (FsyncPolicy)Volatile.Read(ref _policy);
+        set => Volatile.Write(ref _policy, (int)value);
+    }
+
+    /// <summary>Nothing is fsynced at present (<c>no-appendfsync-on-rewrite</c>).</summary>
+    public bool IsFsyncSuspended
+    {
+        get => Volatile.Read(ref _isFsyncSuspended);
+        set
+        {
+            if (value == _isFsyncSuspended)
+                return;
+            Volatile.Write(ref _isFsyncSuspended, value);
+
+            // A client may be waiting for what was written meanwhile.
+            _worker.Wake();
+        }
+    }
+
+    private bool FsyncsAtOnce => _pacing is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
+
+    private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _orders.First is null;
+
+    /// <summary>The file may get the stream up to this offset, which is between two commands and outside a transaction.</summary>
+    public void Release(long offset) => Volatile.Write(ref _released, offset);
+
+    /// <summary>Something was appended to the stream. Cheap while the worker is awake.</summary>
+    public void Wake()
+    {
+        Interlocked.MemoryBarrier();
+        if (Volatile.Read(ref _state) == Idle)
+            _worker.Wake();
+    }
+
+    /// <summary>On the thread that appends: writes what waits, unless it would need an fsync at once or could take long. Then it is left to the worker.</summary>
+    public void TryWriteHere()
+    {
+        if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
+            return;
+        var now = _clock.MonotonicMs;
+        if (now < _spareUntilMs || _background.IsRunning || Error is not null || !_work.TryEnter())
+            return;
+        var isFirst = false;
+        try
+        {
+            var waiting = CountReleased();
+            if (waiting is 0 or > HereBytesMax || !IsFileFree)
+                return;
+            isFirst = !_output.HasUnsynced;
+            Try(AofStep.Write, waiting);
+            if (_clock.MonotonicMs - now >= SlowWriteMs)
+                _spareUntilMs = now + SpareMs;
+        }
+        finally
+        {
+            _work.Exit();
+        }
+
+        // The worker sleeps until there is something to fsync.
+        if (isFirst)
+            _worker.Wake();
+    }
+
+    /// <summary>On the thread that appends: writes and fsyncs what waits, with <c>always</c> and while the disk is quick. False: it is left to the worker.</summary>
+    /// <remarks>No client is answered before the fsync, so none waits longer for this; and it saves two thread switches.</remarks>
+    public bool TryFsyncHere()
+    {
+        var now = _clock.MonotonicMs;
+        if (Policy != FsyncPolicy.Always || IsFsyncSuspended || now < _spareUntilMs || Error is not null || !_work.TryEnter())
+            return false;
+        try
+        {
+            var waiting = CountReleased();
+            if (waiting > HereBytesMax || !IsFileFree)
+                return false;
+            (_pacing.Policy, _pacing.IsFsyncSuspended) = (FsyncPolicy.Always, false);
+
+            // The caller checks the progress itself. It needs notices again only if this fails.
+            var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
+            if (waiting > 0)
+                Try(AofStep.Write, waiting);
+            if (Error is null && _output.HasUnsynced)
+                Try(AofStep.Fsync, 0);
+            if (_clock.MonotonicMs - now >= SlowFsyncMs)
+                _spareUntilMs = now + SpareMs;
+            if (Error is null)
+                return true;
+            Volatile.Write(ref _isAwaited, isAwaited);
+            return false;
+        }
+        finally
+        {
+            _work.Exit();
+        }
+    }
+
+    /// <summary>Until <see cref="AwaitNothing"/>, nothing is gathered and all progress is reported. The caller must check the offsets afterwards.</summary>
+    public void Await()
+    {
+        if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)
+            _worker.Wake();
+    }
+
+    /// <summary>Nobody waits any more.</summary>
+    public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
+
+    /// <summary>Performs an order when the disk has the stream up to the order's offset.</summary>
+    public void Add(AofOrder order)
+    {
+        _orders.Add(order);
+        _worker.Wake();
+    }
+
+    /// <summary>Blocks until the disk has the stream up to an offset, so it is for rare events such as a shutdown. Returns what is wrong, or null.</summary>
+    public string? Flush(long offset, TimeSpan timeMax)
+    {
+        var failures = Volatile.Read(ref _failures);
+        Interlocked.Exchange(ref _urgentUntil, offset);
+        _worker.Wake();
+        if (!_workers.WaitUntil(() => Fsynced >= offset || Volatile.Read(ref _failures) != failures, timeMax))
+            return $"the disk takes longer than {timeMax.TotalSeconds:0} seconds";
+        return Fsynced >= offset ? null : Error ?? "the disk failed";
+    }
+
+    /// <inheritdoc cref="AofOutput.TakeLongest"/>
+    public (long Write, long Fsync) TakeLongest() => _output.TakeLongest();
+
+    private long CountReleased() => Math.Max(0, Volatile.Read(ref _released) - _output.Written);
+
+    private NextStep Step()
+    {
+        lock (_work)
+        {
+            _workerHasFile = true;
+            Volatile.Write(ref _state, Busy);
+            EndBackgroundFsync();
+            var now = _clock.MonotonicMs;
+
+            // Counted before the orders are looked at: what was released after an order belongs in the next file.
+            var released = CountReleased();
+            var order = _orders.First;
+            (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);
+            (_pacing.IsAwaited, _pacing.IsFsyncing) = (Volatile.Read(ref _isAwaited) == 1, _background.IsRunning);
+            var waiting = order is null ? released : order.Offset - Written;
+            var isUrgent = order is not null || _output.IsFsyncFailing || Interlocked.Read(ref _urgentUntil) > Fsynced;
+            var step = _pacing.Next(now, waiting, _output.HasUnsynced, isUrgent, out var waitMs);
+            switch (step)
+            {
+                case AofStep.Fsync when !isUrgent && !FsyncsAtOnce:
+                    _background.Begin(_output.File, Written, _clock.Nanoseconds);
+                    return NextStep.Now;
+                case AofStep.Write or AofStep.Fsync:
+                    Try(step, waiting);
+                    return NextStep.Now;
+                default:
+                    return order is null || waiting > 0 || _output.HasUnsynced ? Sleep(waiting, awaitsBytes: order is null, waitMs) : Perform(order);
+            }
+        }
+    }
+
+    private NextStep Sleep(long waiting, bool awaitsBytes, long waitMs)
+    {
+        // While it gathers, only a client that begins to wait wakes it early. Otherwise the next bytes do.
+        Interlocked.Exchange(ref _state, waiting > 0 ? Gathering : Idle);
+        var hasNews = waiting > 0 ? !_pacing.IsAwaited && Volatile.Read(ref _isAwaited) == 1 : awaitsBytes && CountReleased() > 0;
+        if (hasNews)
+            return NextStep.Now;
+        _workerHasFile = false;
+        return waitMs < 0 ? NextStep.WhenWoken : new NextStep((int)Math.Max(1, waitMs));
+    }
+
+    private NextStep Perform(AofOrder order)
+    {
+        _orders.RemoveFirst();
+        if (order.Perform(_output.File) is not { } next)
+        {
+            _background.End();
+            _output.File.Dispose();
+            return NextStep.Never;
+        }
+
+        if (next != _output.File)
+            _output.SwitchTo(next);
+        return NextStep.Now;
+    }
+
+    private void EndBackgroundFsync()
+    {
+        if (!_background.TryTake(out var fsync))
+            return;
+        _output.Apply(fsync);
+        if (fsync.Failure is { } failure)
+        {
+            Failed(failure);
+            return;
+        }
+
+        _pacing.Fsynced(_clock.MonotonicMs);
+        Tell(isNews: Interlocked.Exchange(ref _error, null) is not null, isProgress: true);
+    }
+
+    private void Try(AofStep step, long waiting)
+    {
+        Volatile.Write(ref _busySinceMs, _clock.MonotonicMs);
+        try
+        {
+            if (step == AofStep.Write)
+            {
+                _output.Write(waiting, keepsUntilFsync: FsyncsAtOnce);
+                _pacing.Wrote(_clock.MonotonicMs);
+            }
+            else
+            {
+                _output.Fsync();
+                _pacing.Fsynced(_clock.MonotonicMs);
+            }
+
+            // The system takes writes into its cache even while the disk fails.
+            var hadError = !_output.IsFsyncFailing && Interlocked.Exchange(ref _error, null) is not null;
+            Tell(isNews: hadError, isProgress: step == AofStep.Fsync || !FsyncsAtOnce);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Failed(e);
+        }
+        finally
+        {
+            Volatile.Write(ref _busySinceMs, 0);
+        }
+    }
+
+    private void Failed(Exception e)
+    {
+        _pacing.Failed(_clock.MonotonicMs);
+        var isNew = Interlocked.Exchange(ref _error, DurableFiles.Reason(e)) is null;
+        Interlocked.Increment(ref _failures);
+        Tell(isNew, isProgress: false);
+    }
+
+    private void Tell(bool isNews, bool isProgress)
+    {
+        Interlocked.MemoryBarrier();
+        if (isNews || (isProgress && Volatile.Read(ref _isAwaited) == 1))
+            _changed();
+    }
+}

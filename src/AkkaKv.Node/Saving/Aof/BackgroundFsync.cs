@@ -1,0 +1,84 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Runs one fsync at a time on a worker of its own, so that the writer can go on meanwhile: replies wait for writes, and an fsync may take long.
+/// Everything but <see cref="IsRunning"/> belongs to the writer.
+/// </summary>
+/// <param name="workers">Gives the worker.</param>
+/// <param name="ended">Called on the worker when the disk has answered.</param>
+internal sealed class BackgroundFsync(IWorkers workers, Action ended)
+{
+    private const int Idle = 0;
+    private const int Running = 1;
+    private const int Answered = 2;
+    private const int Stopped = 3;
+
+    private IWorker? _worker;
+    private IAofFile? _file;
+    private Result _result;
+    private int _state;
+
+    /// <summary>Whether an fsync is under way, or its result has not been taken yet.</summary>
+    public bool IsRunning => Volatile.Read(ref _state) is Running or Answered;
+
+    /// <summary>Begins an fsync; none may be running.</summary>
+    /// <param name="file">The file. It must stay open.</param>
+    /// <param name="offset">Up to where the stream is written in it.</param>
+    /// <param name="nowNanoseconds">The time.</param>
+    public void Begin(IAofFile file, long offset, long nowNanoseconds)
+    {
+        (_file, _result) = (file, new Result(offset, file.Length, nowNanoseconds, null));
+        Volatile.Write(ref _state, Running);
+        (_worker ??= workers.StartWorker("aof-fsync", Step)).Wake();
+    }
+
+    /// <summary>Takes the result, once. False while the disk has not answered, or if nothing was begun.</summary>
+    public bool TryTake(out Result result)
+    {
+        if (Volatile.Read(ref _state) != Answered)
+        {
+            result = default;
+            return false;
+        }
+
+        (result, _file) = (_result, null);
+        Volatile.Write(ref _state, Idle);
+        return true;
+    }
+
+    /// <summary>Ends the worker; no fsync may be running.</summary>
+    public void End()
+    {
+        Volatile.Write(ref _state, Stopped);
+        _worker?.Wake();
+    }
+
+    private NextStep Step()
+    {
+        var state = Volatile.Read(ref _state);
+        if (state != Running)
+            return state == Stopped ? NextStep.Never : NextStep.WhenWoken;
+        try
+        {
+            _file!.Fsync();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _result = _result with { Failure = e };
+        }
+
+        Volatile.Write(ref _state, Answered);
+        ended();
+        return NextStep.WhenWoken;
+    }
+
+    /// <summary>The outcome of an fsync.</summary>
+    /// <param name="Offset">Up to where the disk has the stream, if there is no failure.</param>
+    /// <param name="Length">How long the file was when the fsync began.</param>
+    /// <param name="BegunAtNanoseconds">When that was.</param>
+    /// <param name="Failure">Why the disk may not have the bytes; null: it has them.</param>
+    public readonly record struct Result(long Offset, long Length, long BegunAtNanoseconds, Exception? Failure);
+}

@@ -1,0 +1,15 @@
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>A client's connection whose replies wait in the <see cref="CommitGate"/>. Called on the keyspace's turn.</summary>
+internal interface IHeldConnection
+{
+    /// <summary>Replaces the waiting replies by an error. <see cref="ReleaseHeld"/> follows.</summary>
+    void FailHeld(string error);
+
+    /// <summary>It is not known whether a majority has what the waiting replies are about. <see cref="ReleaseHeld"/> follows.</summary>
+    /// <param name="endsAnyway">Whether the connection is about to end.</param>
+    void FailHeldUnknown(bool endsAnyway);
+
+    /// <summary>Sends the waiting replies.</summary>
+    void ReleaseHeld();
+}

@@ -1,0 +1,23 @@
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>What the <see cref="CommitGate"/> needs to know of the shard's quorum.</summary>
+internal interface IReplyQuorum
+{
+    /// <summary>Whether the shard has a quorum.</summary>
+    bool IsOn { get; }
+
+    /// <summary>Whether this turn serves clients as the quorum's leader.</summary>
+    bool ServesByLease { get; }
+
+    /// <summary>Whether a reply sent now could show data that no majority has, or that another master may have changed.</summary>
+    bool HoldsReplies { get; }
+
+    /// <summary>The replication offset of what is executed.</summary>
+    long Offset { get; }
+
+    /// <summary>The replication offset up to which clients may be answered.</summary>
+    long AnswerableOffset { get; }
+
+    /// <summary>How long a reply waits for a majority.</summary>
+    TimeSpan ReplyTimeout { get; }
+}

@@ -1,0 +1,329 @@
+using System.Globalization;
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Durability;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the states. Used on the keyspace's turn.
+/// </summary>
+internal sealed class NodeAof
+{
+    private readonly SavingContext _context;
+    private readonly ILog _log;
+    private readonly AofDirectory _directory;
+    private readonly AofRewrite _rewrite;
+    private readonly RewriteSchedule _schedule;
+    private readonly AofFeed _feed;
+
+    private AofState _state;
+    private bool _suspendsFsync;
+    private string? _errorOfTurn;
+    private long _otherFilesSize;
+    private long _baseSize;
+
+    public NodeAof(SavingContext context, PersistenceSettings settings, string directory, CommitGate commits)
+    {
+        (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.NoFsyncOnRewrite);
+        _directory = new AofDirectory(context.Machine.Disk, directory, settings.AppendDirectoryName, settings.AppendFileName);
+        _schedule = new RewriteSchedule { Percentage = settings.RewritePercentage, MinSize = settings.RewriteMinSize };
+        _rewrite = new AofRewrite(context, settings, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
+        _feed = new AofFeed(context, settings.Fsync, settings.AofTimestamps, commits, ScheduleRepair);
+    }
+
+    /// <summary>Holds back replies until the disk has what they are about.</summary>
+    public CommitGate Commits { get; }
+
+    /// <summary>The files.</summary>
+    public AofDirectory Directory => _directory;
+
+    /// <summary>Whether commands go to the file, or are to.</summary>
+    public bool IsEnabled => _state != AofState.Off;
+
+    /// <summary>Whether the base is being written without which the file cannot be loaded.</summary>
+    public bool IsWritingBase => _state == AofState.AwaitsBase && _rewrite.IsRunning;
+
+    /// <summary>What is wrong with the disk, as writing clients are told; null: nothing.</summary>
+    public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
+
+    /// <summary>Where the stream goes; null while there is nowhere.</summary>
+    public AofStream? Stream => _feed.Stream;
+
+    /// <summary>Whether the stream may be relied on: the files have all data.</summary>
+    public bool IsComplete => _state == AofState.On;
+
+    /// <summary>Whether the files can be loaded: what is written now, or what BGREWRITEAOF has left while the append-only file is off.</summary>
+    public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
+
+    /// <summary>The replication offset up to which the disk has everything.</summary>
+    public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
+
+    /// <summary>The replication offset up to which the file has everything, and how safely, as <c>appendfsync</c> says; null: there is no file that could be relied on.</summary>
+    public (long? Offset, KeptBy By) Kept => !IsComplete || _context.Host.GetPlace() is null ? (null, KeptBy.Memory) : _feed.Kept;
+
+    /// <summary>The data were loaded from the file: what is written from now on follows them.</summary>
+    public void Continue(IAofFile increment)
+    {
+        _state = AofState.On;
+        _otherFilesSize = _directory.SizeWithoutLast();
+        _baseSize = _otherFilesSize + increment.Length;
+        Open(increment);
+    }
+
+    /// <summary>BGREWRITEAOF.</summary>
+    public SaveResult Rewrite()
+    {
+        if (_rewrite.IsRunning)
+            return SaveResult.Failed("ERR Background append only file rewriting already in progress");
+        if (IsSaving || _context.Engine.Propagation.IsInGroup)
+        {
+            _schedule.IsScheduled = true;
+            return SaveResult.Scheduled;
+        }
+
+        if (!BeginRewrite())
+            return SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
+        return _rewrite.IsRunning ? SaveResult.Done : SaveResult.Scheduled;
+    }
+
+    /// <summary>CONFIG SET of something that belongs here; false for other names. The value has been checked.</summary>
+    public bool TryApply(string name, string value, out string? error)
+    {
+        error = null;
+        switch (name)
+        {
+            case "appendonly":
+                error = value == "yes" ? TurnOn() : TurnOff();
+                return true;
+            case "appendfsync":
+                _feed.SetPolicy(PersistenceSettings.FsyncNamed(value));
+                return true;
+            case "no-appendfsync-on-rewrite":
+                _suspendsFsync = value == "yes";
+                return true;
+            case "auto-aof-rewrite-percentage":
+                _schedule.Percentage = long.Parse(value, CultureInfo.InvariantCulture);
+                return true;
+            case "auto-aof-rewrite-min-size":
+                _schedule.MinSize = long.Parse(value, CultureInfo.InvariantCulture);
+                return true;
+            case "aof-timestamp-enabled":
+                _feed.SetTimestamps(value == "yes");
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>The data were replaced by those of a master: what the files have is another history, until they are written anew.</summary>
+    public void DataReplaced()
+    {
+        if (_state == AofState.Off)
+            return;
+        _rewrite.Cancel();
+        _feed.Close();
+        _state = AofState.AwaitsBase;
+        _schedule.IsScheduled = true;
+        if (!IsSaving)
+            BeginRewrite();
+    }
+
+    /// <summary>To be called several times a second: rewrites when it is time to, and looks after the writer.</summary>
+    public void Cron(long nowMs)
+    {
+        _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (_rewrite.IsRunning || IsSaving));
+        if (!_rewrite.IsRunning && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
+        {
+            if (!_schedule.IsScheduled)
+                _log.Info("Starting automatic rewriting of AOF on {0}% growth", (CurrentSize - Math.Max(1, _baseSize)) * 100 / Math.Max(1, _baseSize));
+            BeginRewrite();
+        }
+    }
+
+    /// <summary>
+    /// The keyspace's turn begins: whether writes are refused is the same for all of it, so that no reply is taken for one that says nothing of a write while the file gets better or worse.
+    /// </summary>
+    public void BeginTurn()
+    {
+        _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
+        Commits.AreWritesRefused = _errorOfTurn is not null;
+    }
+
+    /// <summary>The keyspace's turn ends: the writer gets what it has produced.</summary>
+    public void EndTurn(long replicationOffset) => _feed.EndTurn(replicationOffset, IsComplete);
+
+    /// <summary>A client waits until the disk has what was written: it is told when the disk has made progress.</summary>
+    public void AwaitFsync() => Stream?.Writer.Await();
+
+    /// <inheritdoc cref="AofFeed.Flush"/>
+    public string? Flush() => _feed.Flush();
+
+    /// <summary>The node ends. Returns why that would lose data, or null.</summary>
+    public string? FlushAtEnd()
+    {
+        // The node may be told to stay because of this: then the base must still come.
+        if (_state == AofState.AwaitsBase)
+            return "the append-only file is not written yet";
+        if (Stream is { IsDoubtful: true })
+            return "an fsync of the append-only file has failed, and the file is not rewritten yet";
+        _rewrite.Cancel();
+        if (Stream is not null)
+            _log.Info("Calling fsync() on the AOF file.");
+        return Flush();
+    }
+
+    /// <summary>The node is gone; what was not flushed is not waited for.</summary>
+    public void Dispose()
+    {
+        _rewrite.Cancel();
+        _feed.Abandon();
+    }
+
+    /// <summary>The state for INFO.</summary>
+    public AofFacts Facts => new()
+    {
+        IsEnabled = _state != AofState.Off,
+        RewriteInProgress = _rewrite.IsRunning,
+        RewriteScheduled = _schedule.IsScheduled,
+        LastRewriteSeconds = _rewrite.LastSeconds,
+        CurrentRewriteSeconds = _rewrite.CurrentSeconds,
+        LastRewriteOk = _rewrite.LastOk,
+        Rewrites = _rewrite.Count,
+        ConsecutiveFailures = _schedule.ConsecutiveFailures,
+        LastWriteOk = Stream?.Writer.Error is null,
+        CurrentSize = CurrentSize,
+        BaseSize = _baseSize,
+        BufferLength = Stream?.WaitingBytes ?? 0,
+        BufferMemory = Stream is { WaitingBytes: > 0 } stream ? stream.MemoryUsage : 0,
+        PendingFsyncs = Stream is { Writer.IsAtDisk: true } ? 1 : 0,
+        DelayedFsyncs = _feed.Delays,
+        CurrentRewriteKeys = _rewrite.KeyCount,
+        CurrentRewriteKeysTotal = _rewrite.KeysTotal,
+        IsComplete = _state == AofState.On,
+        EndOffset = Stream?.EndOffset ?? 0,
+        FsyncedOffset = _state == AofState.On && Stream is { } open ? open.DurableOffset : 0,
+    };
+
+    private long CurrentSize => _otherFilesSize + (Stream?.Writer.FileLength ?? 0);
+
+    private bool IsSaving => _context.Running.Rdb is not null;
+
+    private long MonotonicMs => _context.Machine.Clock.MonotonicMs;
+
+    private string? TurnOn()
+    {
+        if (_state != AofState.Off)
+            return null;
+
+        // A base that nothing was to follow would take the place of the one that begins here.
+        _rewrite.Cancel();
+        _state = AofState.AwaitsBase;
+        if (IsSaving || _context.Engine.Propagation.IsInGroup)
+        {
+            _schedule.IsScheduled = true;
+            _log.Info("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.");
+            return null;
+        }
+
+        if (BeginRewrite())
+            return null;
+        _state = AofState.Off;
+        _schedule.IsScheduled = false;
+        return "Unable to turn on AOF. Check server logs.";
+    }
+
+    private string? TurnOff()
+    {
+        if (_state == AofState.Off)
+            return null;
+        _rewrite.Cancel();
+        _schedule.IsScheduled = false;
+        if (_state == AofState.On && Flush() is { } error)
+            _log.Warning("The append-only file ends without the last commands: {0}", error);
+        _feed.Close();
+        _directory.DropFresh();
+        _state = AofState.Off;
+        return null;
+    }
+
+    /// <summary>Begins a rewrite, or has it begin as soon as there is room for a snapshot; false: the disk does not let it.</summary>
+    private bool BeginRewrite()
+    {
+        var kind = _state switch
+        {
+            AofState.On => RewriteKind.Continued,
+            AofState.Off => RewriteKind.BaseOnly,
+            _ => RewriteKind.Fresh,
+        };
+        IAofFile? fresh = null;
+        try
+        {
+            if (kind == RewriteKind.Fresh)
+                fresh = _directory.BeginFresh();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, e.Message);
+            _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
+            return false;
+        }
+
+        // The increment that ends here must end with a place, too.
+        if (kind == RewriteKind.Continued)
+            _feed.NotePlace();
+        if (!_rewrite.TryBegin(kind, Stream))
+        {
+            fresh?.Dispose();
+            _directory.DropFresh();
+            return true;
+        }
+
+        if (fresh is not null)
+            Open(fresh);
+
+        // The file that begins here begins with no database selected.
+        _context.Engine.Propagation.ForgetSelectedDatabase();
+        return true;
+    }
+
+    private void Open(IAofFile file)
+    {
+        _feed.Open(file);
+        if (_state == AofState.On)
+            Commits.Use(Stream);
+    }
+
+    private void OnRewriteFinished(RewriteKind kind, bool succeeded)
+    {
+        if (succeeded && kind == RewriteKind.Fresh)
+        {
+            _state = AofState.On;
+            Commits.Use(Stream);
+            _context.Engine.Events.FsyncProgressed(_context.UnixMs);
+        }
+
+        if (succeeded && kind == RewriteKind.Continued)
+            Stream?.Rewritten();
+        if (!succeeded && kind == RewriteKind.Fresh)
+        {
+            // What follows a base that is not there is of no use; the next try begins a file of its own.
+            _feed.Close();
+            _directory.DropFresh();
+            _schedule.IsScheduled = _state == AofState.AwaitsBase;
+        }
+
+        _otherFilesSize = _state == AofState.Off ? 0 : _directory.SizeWithoutLast();
+        if (succeeded)
+            _baseSize = CurrentSize;
+    }
+
+    private void ScheduleRepair()
+    {
+        if (_schedule.IsScheduled || _rewrite.IsRunning)
+            return;
+        _schedule.IsScheduled = true;
+        _log.Warning("The disk failed to take a part of the AOF file that was already acknowledged: the file is rewritten");
+    }
+}

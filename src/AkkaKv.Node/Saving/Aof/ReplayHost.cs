@@ -1,0 +1,129 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// What an engine needs around it that replays a file: it is a replica, so that nothing expires or is evicted before the file says so, and has no clients, no replicas and no process to
+/// control.
+/// </summary>
+internal sealed class ReplayHost(IClock clock) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
+{
+    private const string Unsupported = "ERR not while a file is loaded";
+
+    /// <inheritdoc/>
+    public long TimestampNanoseconds => clock.Nanoseconds;
+
+    /// <inheritdoc/>
+    public long UnixTimeMicroseconds => (clock.UtcNow.UtcTicks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
+
+    /// <inheritdoc/>
+    public ServerFacts Facts { get; } = new() { RunId = new string('0', 40), ProcessId = 0, Port = 0, StartedAtMs = 0 };
+
+    /// <inheritdoc/>
+    public LoadingFacts? Loading => null;
+
+    /// <inheritdoc/>
+    public bool IsReplica => true;
+
+    /// <inheritdoc/>
+    public bool IsMasterLinkUp => true;
+
+    /// <inheritdoc/>
+    public long InputBytes => 0;
+
+    /// <inheritdoc/>
+    public long OutputBytes => 0;
+
+    /// <inheritdoc/>
+    public void Diverged()
+    {
+        // Nobody follows what is being replayed.
+    }
+
+    /// <inheritdoc/>
+    public bool IsFailingOver => false;
+
+    /// <inheritdoc/>
+    public long Offset => 0;
+
+    /// <inheritdoc/>
+    public ConnectionBuffers Buffers => default;
+
+    /// <inheritdoc/>
+    public ProcessCounters GetCounters() => default;
+
+    /// <inheritdoc/>
+    public PersistenceFacts GetPersistence() => new();
+
+    /// <inheritdoc/>
+    public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
+
+    /// <inheritdoc/>
+    public string? ApplySetting(string name, string value) => null;
+
+    /// <inheritdoc/>
+    public string? RewriteConfiguration() => Unsupported;
+
+    /// <inheritdoc/>
+    public string? Shutdown(ShutdownOptions options) => Unsupported;
+
+    /// <inheritdoc/>
+    /// <remarks>Replies are discarded, so no password leaves this host.</remarks>
+    public void FillRandom(Span<byte> bytes) => bytes.Clear();
+
+    /// <inheritdoc/>
+    public void Sleep(TimeSpan time)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+    }
+
+    /// <inheritdoc/>
+    public int CountReplicasWithin(int maxLagSeconds) => 0;
+
+    /// <inheritdoc/>
+    public int CountReplicasAt(long offset) => 0;
+
+    /// <inheritdoc/>
+    public void RequestAcknowledgements()
+    {
+    }
+
+    /// <inheritdoc/>
+    public ReplicationFacts GetFacts() => new() { ReplicationId = new string('0', 40) };
+
+    /// <inheritdoc/>
+    public string? ReplicaOf(string? host, int port) => Unsupported;
+
+    /// <inheritdoc/>
+    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) => Unsupported;
+
+    /// <inheritdoc/>
+    public string? AbortFailover() => Unsupported;
+
+    /// <inheritdoc/>
+    public void BeginSync(ClientSession session, in Arguments request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void ReplicaConfiguration(ClientSession session, in Arguments request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void OutputReady()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Close(string reason)
+    {
+    }
+}

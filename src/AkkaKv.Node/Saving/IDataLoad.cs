@@ -1,0 +1,37 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Keyspace;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>Data that are loaded from files when a node starts, into a store of their own.</summary>
+internal interface IDataLoad : IDisposable
+{
+    /// <summary>What is loaded so far.</summary>
+    Store Store { get; }
+
+    /// <summary>What INFO shows of it; any thread may ask.</summary>
+    LoadingFacts Facts { get; }
+
+    /// <summary>Keys loaded.</summary>
+    long KeyCount { get; }
+
+    /// <summary>Keys left out because they had expired.</summary>
+    long ExpiredCount { get; }
+
+    /// <summary>The texts of the libraries of functions.</summary>
+    IReadOnlyList<byte[]> FunctionLibraries { get; }
+
+    /// <summary>Modules whose data were passed over.</summary>
+    IReadOnlyList<string> SkippedModules { get; }
+
+    /// <summary>The replication history that the data belong to, if the files say so.</summary>
+    (ReplicationId Id, long Offset, int StreamDatabase)? History { get; }
+
+    /// <summary>After an error: whether the content of a file is wrong, as opposed to a disk or a permission that fails.</summary>
+    bool IsDamaged { get; }
+
+    /// <summary>Loads everything on this thread; returns what is wrong, or null.</summary>
+    /// <exception cref="OperationCanceledException">Nobody wants the data any more; the files are as they were.</exception>
+    string? Load(CancellationToken cancellation = default);
+}

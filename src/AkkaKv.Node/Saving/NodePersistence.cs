@@ -1,0 +1,334 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>
+/// Saving of a node's data to its RDB file: by command, by save points, at the end. Used on the keyspace's turn.
+/// </summary>
+internal sealed class NodePersistence
+{
+    /// <summary>As in Redis: after a save that failed the next one waits so long.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    private readonly SavingContext _context;
+    private readonly IClock _clock;
+    private readonly ILog _log;
+    private readonly bool _checksum;
+    private readonly PersistenceSettings _settings;
+    private readonly string _nodeDirectory;
+
+    private string _directory;
+    private string _fileName;
+    private RdbFile _file;
+    private RdbFile _backgroundFile;
+    private IReadOnlyList<SavePoint> _savePoints;
+    private bool _compress;
+    private bool _stopWritesOnError;
+    private bool _isScheduled;
+    private bool _lastSaveOk = true;
+    private long _lastSaveSeconds;
+    private long _lastTryAt;
+    private long _changesAtLastSave;
+    private long _lastDurationSeconds = -1;
+    private long _saves;
+
+    public NodePersistence(SavingContext context, PersistenceSettings settings, string directory)
+    {
+        (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
+        (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
+        Place(_nodeDirectory, settings.FileName);
+        SavePoints.TryParse(settings.Save, out _savePoints);
+        (_compress, _checksum, _stopWritesOnError) = (settings.Compress, settings.Checksum, settings.StopWritesOnError);
+        _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
+    }
+
+    /// <summary>The node's file.</summary>
+    public RdbFile File => _file;
+
+    /// <summary>All data files of the node.</summary>
+    public DataFiles Files => new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
+
+    /// <summary>Whether a wrong checksum of a file is an error.</summary>
+    public bool VerifiesChecksum => _checksum;
+
+    /// <summary>False while the data are not what the file should have: nothing is saved then.</summary>
+    public bool IsReady { get; set; }
+
+    /// <summary>What was loaded at the start.</summary>
+    public (long Keys, long Expired) Loaded { get; set; }
+
+    /// <summary>What the access clocks of keys mean now.</summary>
+    public KeyUse KeyUse => Engine.KeyUseAt(_context.UnixMs);
+
+    /// <summary>Whether writes are to be refused because saving fails and the user wants to know.</summary>
+    public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
+
+    /// <summary>The state of saving, for INFO.</summary>
+    public PersistenceFacts Facts => new()
+    {
+        LastSaveSeconds = _lastSaveSeconds,
+        ChangesAtLastSave = _changesAtLastSave,
+        SaveInProgress = Running is not null,
+        LastSaveOk = _lastSaveOk,
+        LastSaveDurationSeconds = _lastDurationSeconds,
+        CurrentSaveDurationSeconds = Running is { } running ? (long)running.Elapsed.TotalSeconds : -1,
+        CurrentSaveKeys = Running?.KeyCount ?? 0,
+        CurrentSaveKeysTotal = Running?.KeysTotal ?? 0,
+        Saves = _saves,
+        LoadedKeys = Loaded.Keys,
+        ExpiredKeysAtLoad = Loaded.Expired,
+    };
+
+    private CommandEngine Engine => _context.Engine;
+
+    private bool IsRewriting => _context.Running.AofBase is not null;
+
+    private BackgroundSave? Running
+    {
+        get => _context.Running.Rdb;
+        set => _context.Running.Rdb = value;
+    }
+
+    /// <summary>SAVE and BGSAVE.</summary>
+    public SaveResult Save(SaveKind kind)
+    {
+        if (Running is not null)
+            return SaveResult.Failed("ERR Background save already in progress");
+        if (kind == SaveKind.Foreground)
+            return SaveNow() is { } error ? SaveResult.Failed($"ERR saving failed: {error}") : SaveResult.Done;
+        if (kind == SaveKind.Later)
+        {
+            _isScheduled = true;
+            return SaveResult.Scheduled;
+        }
+
+        if (IsRewriting)
+        {
+            if (kind != SaveKind.BackgroundOrLater)
+            {
+                return SaveResult.Failed(
+                    "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.");
+            }
+
+            _isScheduled = true;
+            return SaveResult.Scheduled;
+        }
+
+        return Begin() ? SaveResult.Done : SaveResult.Failed("ERR too many snapshots are being taken at this moment, try again later");
+    }
+
+    /// <summary>
+    /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files stay in
+    /// place. Returns what went wrong, or null; after an error the caller must not destroy the data.
+    /// </summary>
+    /// <param name="reason">Why, as a clause for the log: "the node is about to load the data of ...".</param>
+    /// <param name="keepsAppending">
+    /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then copied, not linked.
+    /// </param>
+    public string? KeepFilesAside(string reason, bool keepsAppending = false)
+    {
+        try
+        {
+            if (Files.Keep(reason, _clock.UtcNow, keepsAppending) is { } kept)
+                _log.Warning("The data files of this node are kept in {0}, because {1}. Delete that directory when it is no longer needed.", kept, reason);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _log.Error("The data files of this node cannot be kept aside in {0}: {1}. Free some space there, or repair the disk.", _nodeDirectory, e.Message);
+            return e.Message;
+        }
+    }
+
+    /// <summary>The node ends. Returns why that would lose data, or null.</summary>
+    /// <param name="save">Whether to save; null: if there are save points.</param>
+    public string? SaveAtEnd(bool? save)
+    {
+        if (!IsReady)
+            return null;
+        Running?.Cancel();
+        if (!(save ?? _savePoints.Count > 0))
+            return null;
+        _log.Info("Saving the final RDB snapshot before exiting.");
+        return SaveNow();
+    }
+
+    /// <summary>DEBUG RELOAD: saves, and loads what was saved in the place of the data or beside them. Returns what went wrong, or null.</summary>
+    public string? Reload(ReloadOptions options)
+    {
+        if (Running is not null)
+            return "ERR Background save already in progress";
+        if (!options.Saves && _context.Host.HasQuorum)
+            return "ERR NOSAVE is not allowed in a shard with a quorum: the node would lose writes that it has confirmed";
+        if (options.Saves && SaveNow(isInCommand: true) is { } error)
+            return $"ERR saving failed: {error}";
+        using var load = new RdbFileLoad(_context.Machine, _file, NewStore(), KeyUse, _checksum, dropExpired: false);
+        return RdbReload.Run(load, Engine, options);
+    }
+
+    /// <summary>An empty store to load into: with the engine's limits, and keys that count as used now.</summary>
+    public Store NewStore()
+    {
+        var store = new Store(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
+        store.Limits.CopyFrom(Engine.Store.Limits);
+        return store;
+    }
+
+    /// <summary>All data were removed: a save that runs would bring them back, and so would the file, where saving is configured.</summary>
+    public void DataSetFlushed()
+    {
+        Running?.Cancel();
+        if (IsReady && _savePoints.Count > 0)
+            SaveNow(isInCommand: true);
+    }
+
+    /// <summary>To be called several times a second: saves when a save point or a client wants it.</summary>
+    public void Cron()
+    {
+        if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
+            return;
+        if (_isScheduled)
+        {
+            Begin();
+            return;
+        }
+
+        var changes = Engine.Propagation.Changes - _changesAtLastSave;
+        var seconds = _clock.UtcNow.ToUnixTimeSeconds() - _lastSaveSeconds;
+        foreach (var point in _savePoints)
+        {
+            if (changes < point.Changes || changes == 0 || seconds <= point.Seconds)
+                continue;
+            _log.Info("{0} changes in {1} seconds. Saving...", point.Changes, point.Seconds);
+            Begin();
+            return;
+        }
+    }
+
+    /// <summary>CONFIG SET of something that belongs to saving; other names are left alone. Returns why it cannot be, or null.</summary>
+    public string? ApplySetting(string name, string value)
+    {
+        switch (name)
+        {
+            case "save":
+                SavePoints.TryParse(value, out _savePoints);
+                break;
+            case "rdbcompression":
+                _compress = value == "yes";
+                break;
+            case "stop-writes-on-bgsave-error":
+                _stopWritesOnError = value == "yes";
+                break;
+            case "dir":
+                var directory = Path.GetFullPath(value, _directory);
+                if (!_context.Machine.Disk.DirectoryExists(directory))
+                    return "No such file or directory";
+                Place(directory, _fileName);
+                Engine.Settings.Held["dir"] = directory;
+                break;
+            case "dbfilename":
+                Place(_directory, value);
+                break;
+        }
+
+        return null;
+    }
+
+    /// <summary>Says where the file is from now on; a save that runs ends where it began.</summary>
+    [MemberNotNull(nameof(_directory), nameof(_fileName), nameof(_file), nameof(_backgroundFile))]
+    private void Place(string directory, string fileName)
+    {
+        (_directory, _fileName) = (directory, fileName);
+        _file = new RdbFile(_context.Machine.Disk, directory, fileName, ".new");
+        _backgroundFile = new RdbFile(_context.Machine.Disk, directory, fileName, ".background.new");
+    }
+
+    private bool Begin()
+    {
+        _lastTryAt = _clock.Nanoseconds;
+        if (Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
+            // They end by themselves; a client that wants a save gets it then.
+            return false;
+        }
+
+        _isScheduled = false;
+        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, _context.Keyspace, Engine.Propagation.Changes, OnFinished);
+        _log.Info("Background saving started");
+        Running.Start();
+        return true;
+    }
+
+    private void OnFinished(BackgroundSave save, string? error)
+    {
+        if (save != Running)
+            return;
+        Running = null;
+        _lastDurationSeconds = (long)save.Elapsed.TotalSeconds;
+        if (error is null)
+            Saved(save.Changes);
+        else if (!save.IsCancelled)
+            Failed(error);
+    }
+
+    /// <summary>Saves while the keyspace waits; returns what went wrong, or null.</summary>
+    private string? SaveNow(bool isInCommand = false)
+    {
+        _lastTryAt = _clock.Nanoseconds;
+        if (Engine.Store.TryBeginSnapshot() is not { } snapshot)
+            return "too many snapshots are being taken at this moment";
+        var changes = Engine.Propagation.Changes;
+        try
+        {
+            using (snapshot)
+                _file.WriteAll(Dump(snapshot, isInCommand));
+            Saved(changes);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The client is told; writes are refused only for what fails unseen, in the background.
+            _file.Discard();
+            _log.Error("Saving to {0} failed: {1}", _file.FilePath, e.Message);
+            return e.Message;
+        }
+    }
+
+    /// <param name="snapshot">What to write.</param>
+    /// <param name="isInCommand">The running command is not in the replication stream yet: the data belong to no offset.</param>
+    private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
+    {
+        var preamble = new RdbPreamble(
+            RdbPreamble.CompatibleVersion, _context.UnixMs / 1000, Engine.Store.UsedMemory,
+            isInCommand ? null : _context.Host.GetHistory())
+        {
+            FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
+        };
+        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
+    }
+
+    private void Saved(long changes)
+    {
+        _changesAtLastSave = changes;
+        _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
+        _lastSaveOk = true;
+        _saves++;
+        _log.Info("DB saved on disk");
+    }
+
+    private void Failed(string error)
+    {
+        _lastSaveOk = false;
+        _log.Error("Saving to {0} failed: {1}", _file.FilePath, error);
+    }
+}

@@ -1,0 +1,107 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>
+/// Loads a node's RDB file when it starts, into a store of its own and on a thread of its own, so that the node answers meanwhile that it is loading.
+/// </summary>
+internal sealed class RdbFileLoad : IDataLoad
+{
+    private const int ChunkSize = 1024 * 1024;
+
+    private readonly IDisk _disk;
+    private readonly string _path;
+    private readonly StoreLoader _loader;
+    private readonly RdbReader _reader;
+    private readonly long _startedAtMs;
+    private long _loadedBytes;
+    private long _totalBytes;
+
+    /// <param name="machine">The node's machine.</param>
+    /// <param name="file">The file, which exists.</param>
+    /// <param name="store">Where to, empty.</param>
+    /// <param name="use">What becomes of what the file says about the use of keys.</param>
+    /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
+    /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the file's history: masters do it.</param>
+    public RdbFileLoad(Machine machine, RdbFile file, Store store, IKeyUse use, bool verifyChecksum, bool dropExpired)
+    {
+        (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
+        Store = store;
+        _loader = new StoreLoader(store, dropExpired ? _startedAtMs : null, use);
+        _reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = verifyChecksum });
+    }
+
+    /// <summary>What is loaded so far.</summary>
+    public Store Store { get; }
+
+    /// <summary>What INFO shows of it.</summary>
+    public LoadingFacts Facts => new(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
+
+    /// <summary>Keys loaded.</summary>
+    public long KeyCount => _reader.KeyCount - _reader.EmptyKeyCount - _loader.ExpiredCount;
+
+    /// <summary>Keys left out because they had expired.</summary>
+    public long ExpiredCount => _loader.ExpiredCount;
+
+    /// <summary>The texts of the libraries of functions.</summary>
+    public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
+
+    /// <summary>Modules whose data were passed over.</summary>
+    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
+
+    /// <summary>The replication history that the data belong to, if the file says so.</summary>
+    public (ReplicationId Id, long Offset, int StreamDatabase)? History =>
+        _loader.ReplicationId is { } text && _loader.ReplicationOffset >= 0
+        && ReplicationId.TryParse(System.Text.Encoding.Latin1.GetBytes(text), out var id) && !id.IsNone
+            ? (id, _loader.ReplicationOffset, Math.Max(_loader.StreamDatabase, 0))
+            : null;
+
+    /// <inheritdoc/>
+    public bool IsDamaged { get; private set; }
+
+    /// <inheritdoc/>
+    public string? Load(CancellationToken cancellation = default)
+    {
+        try
+        {
+            using var handle = _disk.Open(_path, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
+            Interlocked.Exchange(ref _totalBytes, handle.Length);
+            var chunk = new byte[ChunkSize];
+            for (long at = 0; ;)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                var length = handle.Read(chunk, at);
+                if (length == 0)
+                    break;
+                var used = _reader.Feed(chunk.AsSpan(0, length));
+                at += length;
+                Interlocked.Exchange(ref _loadedBytes, at);
+                if (used < length)
+                {
+                    IsDamaged = true;
+                    return $"{_path}: the file goes on behind the end of the data, at offset {at - length + used}";
+                }
+            }
+
+            _reader.Complete();
+            return null;
+        }
+        catch (RdbFormatException e)
+        {
+            IsDamaged = true;
+            return $"{_path}: {e.Message}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"{_path}: {e.Message}";
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => Store.Dispose();
+}

@@ -1,0 +1,211 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Keyspace;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>
+/// What a node does with its files before it serves: loads it beside the empty keyspace, takes the data and their replication history over, and only then
+/// follows its master. A file that cannot be loaded ends the start, unless <see cref="DamagedFiles"/> moves it aside. A node that is to stop does not load to the end first. Everything runs on the
+/// keyspace's turn, except the loading.
+/// </summary>
+/// <param name="context">The node.</param>
+/// <param name="persistence">Its RDB file.</param>
+/// <param name="aof">Its append-only file.</param>
+/// <param name="settings">Its settings.</param>
+/// <param name="replication">Gets the history of the data.</param>
+/// <param name="ended">Called on the keyspace's turn when the data are there, or cannot be.</param>
+internal sealed class StartupLoad(SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
+{
+    private readonly IClock _clock = context.Machine.Clock;
+    private readonly IDisk _disk = context.Machine.Disk;
+    private readonly ILog _log = context.Log;
+    private readonly List<Action<Exception?>> _awaiting = [];
+    private readonly CancellationTokenSource _abandoned = new();
+    private IDataLoad? _load;
+    private RdbFileLoad? _rdb;
+    private TimeSpan _filesAge;
+    private bool _hasEnded;
+    private Exception? _failure;
+
+    /// <summary>The state of loading; null when nothing is being loaded.</summary>
+    public LoadingFacts? Facts => _load?.Facts;
+
+    /// <summary>Begins, or ends at once if there is no file.</summary>
+    /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the history of the file.</param>
+    public void Begin(bool dropExpired)
+    {
+        var isAofWanted = settings.Persistence.AppendOnly;
+        if (!isAofWanted && !_disk.FileExists(persistence.File.FilePath))
+        {
+            End(failure: null);
+            return;
+        }
+
+        var store = persistence.NewStore();
+        var rdb = _disk.FileExists(persistence.File.FilePath) ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired) : null;
+        _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
+        (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
+        var start = _clock.Nanoseconds;
+        var load = _load;
+        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, new MemberInfo(context.Machine, replication.Credentials, replication.OutgoingTls), _log);
+        context.Machine.Workers.RunLong("loader", () =>
+        {
+            var error = LoadUnlessAbandoned(load);
+            if (error is not null && load.IsDamaged)
+                damaged.MoveAside(error, OnDamageHandled, _abandoned.Token);
+            else
+                Report(error);
+        });
+
+        void OnDamageHandled(string? error)
+        {
+            if (error is null)
+                context.Keyspace.Post(new MovedAside(this, dropExpired));
+            else
+                Report(error);
+        }
+
+        void Report(string? error) => context.Keyspace.Post(new Loaded(this, error, _clock.Since(start)));
+    }
+
+    /// <summary>DEBUG LOADAOF: everything that is in the append-only file takes the place of the data. Returns what is wrong, or null.</summary>
+    public string? Reload()
+    {
+        if (!aof.IsLoadable)
+            return "ERR the append-only file is off, or not complete yet";
+        if (replication.Quorum.IsOn && aof.Kept.By == KeptBy.Memory)
+            return "ERR the append-only file may lack writes that this node has confirmed to its quorum";
+        if (aof.Flush() is { } problem)
+            return $"ERR {problem}";
+        using var load = LoadOfAof(persistence.NewStore(), rdb: null, isLive: true);
+        if ((load.Load() ?? context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
+        {
+            _log.Error("Cannot load the append-only file: {0}", error);
+            return "ERR Error trying to load the AOF files, check server logs";
+        }
+
+        context.Engine.KeyChanges.DataReplaced(context.UnixMs);
+        context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        return null;
+    }
+
+    /// <summary>Calls back on the keyspace's turn: with null when the data are there, or with why they cannot be.</summary>
+    public void Await(Action<Exception?> answer)
+    {
+        if (_hasEnded)
+            answer(_failure);
+        else
+            _awaiting.Add(answer);
+    }
+
+    /// <summary>The node is to stop: nobody wants the data any more. <see cref="Facts"/> says when the files are let go of.</summary>
+    public void Abandon() => _abandoned.Cancel();
+
+    private string? LoadUnlessAbandoned(IDataLoad load)
+    {
+        try
+        {
+            return load.Load(_abandoned.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private void Complete(string? error, TimeSpan elapsed)
+    {
+        using var load = _load!;
+        var rdb = _rdb;
+        (_load, _rdb) = (null, null);
+        if (_abandoned.IsCancellationRequested)
+        {
+            _log.Info("The node stops: the data are not loaded to the end");
+            End(new OperationCanceledException("the node stops while it loads its data"));
+            return;
+        }
+
+        // An append-only file that has just been made from the RDB file stands where that one does.
+        var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
+        var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
+        var keepsHistory = true;
+        error ??= context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
+        if (error is not null)
+        {
+            _log.Error("Cannot load the data: {0}", error);
+            End(new NodeStartException($"cannot load the data: {error}"));
+            return;
+        }
+
+        persistence.Loaded = (load.KeyCount, load.ExpiredCount);
+        context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        foreach (var module in load.SkippedModules)
+            _log.Warning("The file holds data of the module {0}, which are passed over", module);
+        if (load is AofLoad file)
+            aof.Continue(file.TakeIncrement());
+        if (place is { } history)
+            replication.Restore(keepsHistory ? history.Id : null, history.Offset, history.StreamDatabase);
+        _log.Info("Done loading data, keys loaded: {0}, keys expired: {1}.", persistence.Loaded.Keys, persistence.Loaded.Expired);
+        _log.Info("DB loaded from disk: {0:0.000} seconds", elapsed.TotalSeconds);
+        End(failure: null);
+    }
+
+    /// <summary>How long ago a data file was last written; zero if that is not known.</summary>
+    private TimeSpan AgeOfFiles()
+    {
+        try
+        {
+            var appendFiles = _disk.DirectoryExists(aof.Directory.DirectoryPath) ? _disk.ListFiles(aof.Directory.DirectoryPath) : [];
+            var times = appendFiles.Append(persistence.File.FilePath).Select(_disk.GetStatus).OfType<FileStatus>().Select(status => status.LastWriteUtc).ToList();
+            return times.Count == 0 ? TimeSpan.Zero : _clock.UtcNow.UtcDateTime - times.Max();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The load reports it.
+            return TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>The settings, with what CONFIG SET has changed of them.</summary>
+    private PersistenceSettings PersistenceNow => settings.Persistence with { LoadTruncated = context.Engine.Settings.Held["aof-load-truncated"] == "yes" };
+
+    private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
+        new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
+
+    private void End(Exception? failure)
+    {
+        (_hasEnded, _failure) = (true, failure);
+        if (failure is null)
+        {
+            persistence.IsReady = true;
+            replication.Release();
+        }
+
+        ended();
+        foreach (var answer in _awaiting)
+            answer(failure);
+        _awaiting.Clear();
+    }
+
+    private sealed class MovedAside(StartupLoad startup, bool dropExpired) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn)
+        {
+            startup._load!.Dispose();
+            (startup._load, startup._rdb) = (null, null);
+            startup.Begin(dropExpired);
+        }
+    }
+
+    private sealed class Loaded(StartupLoad startup, string? error, TimeSpan elapsed) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn) => startup.Complete(error, elapsed);
+    }
+}

@@ -1,0 +1,85 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Carries what data nodes say to <see cref="ShardPlaces"/>, and what that decides to the nodes.</summary>
+/// <param name="settings">The sentinel's settings.</param>
+/// <param name="wanted">How large the shards are to be.</param>
+/// <param name="masters">The watched masters.</param>
+/// <param name="slots">The slot map and the shards.</param>
+/// <param name="links">Reaches the nodes.</param>
+/// <param name="log">The sentinel's log.</param>
+internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IPlaceEffects
+{
+    private readonly Dictionary<ShardNode, HostPort> _nodes = [];
+
+    private ShardPlaces Places => field ??= new ShardPlaces(
+        this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
+
+    /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
+    public bool IsEmptied(string shardName, long now) => Places.IsEmptied(shardName, now);
+
+    /// <summary>Whether a shard works with the nodes that it has.</summary>
+    public bool GoesOn(Shard shard, long now) => Places.GoesOn(shard, now);
+
+    /// <summary>A node says who it is, every second.</summary>
+    public void Hear(NodeAnnouncement announcement, HostPort address, long now)
+    {
+        if (announcement.Roles.Contains(RoleNames.Data))
+        {
+            var node = new ShardNode(announcement.Host, announcement.Port);
+            masters.Settle(new HostPort(announcement.Host, announcement.Port), announcement.MasterName);
+            _nodes[node] = address;
+            Places.Hear(node, announcement.MasterName, now);
+        }
+
+        Places.Look(slots.View, slots.HasNone, now);
+    }
+
+    /// <summary>A data node says what it is.</summary>
+    public void Hear(DataNodeStatus status, ClusterView view, long now)
+    {
+        if (status.IsMaster && QuorumReport.TryRead(status.Quorum) is { } quorum)
+            Places.Hear(new ShardNode(status.Host, status.Port), quorum.Members, view, now);
+    }
+
+    /// <summary>A node was told to stop, and asks whether it may.</summary>
+    public LeaveVerdict Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
+
+    /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);
+
+    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Place, new PlaceTold(shardName, nodes));
+
+    void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, ActorNames.Node, new QuorumNodesTold(shardName, string.Join(' ', members)));
+
+    void IPlaceEffects.Found(IReadOnlyList<string> shards)
+    {
+        if (settings.Membership?.Cluster.Shards is not { } declared)
+            slots.Found(SlotMap.Even(shards));
+        else if (declared.All(shard => shards.Contains(shard.Name)))
+            slots.Found(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
+    }
+
+    bool IPlaceEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
+
+    void IPlaceEffects.End(string shardName)
+    {
+        masters.Unwatch(shardName);
+        slots.Forget(shardName);
+    }
+
+    void IPlaceEffects.Forget(ShardNode node) => _nodes.Remove(node);
+
+    void IPlaceEffects.Say(string text) => log.Info("{0}", text);
+
+    private void Tell(ShardNode node, string actor, NodeMessage message)
+    {
+        if (_nodes.TryGetValue(node, out var address))
+            links.At(address, actor).Post(message);
+    }
+}

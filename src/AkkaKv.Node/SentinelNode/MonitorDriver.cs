@@ -1,0 +1,180 @@
+using System.Text;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has written it.</summary>
+/// <param name="monitor">The monitor.</param>
+/// <param name="links">Its connections.</param>
+/// <param name="sentinel">Writes the state, and carries messages to peers, nodes and clients.</param>
+/// <param name="slotMap">The version of the slot map that the sentinel has accepted last.</param>
+/// <param name="turns">The actor's timers.</param>
+/// <param name="clock">The time.</param>
+internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
+{
+    /// <summary>How long all effects wait for the disk. After that, those that say nothing new go ahead: a full disk must not make a master look dead or end its lease.</summary>
+    private const long DiskPatienceMs = 100;
+
+    private readonly SentinelOutbox _outbox = new();
+    private readonly Queue<object> _todo = new();
+    private readonly Dictionary<HostPort, IMailbox> _masters = [];
+    private long _timerAt = long.MaxValue;
+    private long _lastTicket;
+    private long _awaitedTicket;
+    private long _awaitedSince;
+    private bool _isDiskLate;
+    private string _leaseholder = "";
+
+    /// <summary>Gives the monitor an input.</summary>
+    public void Step(SentinelInput input)
+    {
+        monitor.Step(clock.SentinelMs(), input, _outbox);
+        Flush();
+    }
+
+    /// <summary>Executes a client's command. The reply waits behind its effects, so a vote is durable before it is answered.</summary>
+    public void OnCommand(ExecuteCommand command)
+    {
+        var output = new OutputBuffer();
+        var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
+        MasterCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
+        var isChange = _outbox.Any(effect => effect is Persist);
+        TakeOver();
+        PerformOrKeep(new HeldAnswer(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, command.Request.Is(1, "is-master-down-by-addr")));
+        output.Clear();
+        Perform();
+        ScheduleDeadline();
+    }
+
+    /// <summary>A master asks for its lease, returns it or wants to be replaced.</summary>
+    public void OnLeaseMessage(LeaseMessageForwarded forwarded)
+    {
+        if (forwarded.Message is LeaseRequest request)
+            _masters[request.Address] = forwarded.Master;
+        Step(new LeaseMessageArrived(forwarded.Message));
+    }
+
+    /// <summary>A write has succeeded.</summary>
+    public void OnPersisted(StatePersisted persisted)
+    {
+        if (persisted.Ticket == _awaitedTicket)
+            (_awaitedTicket, _isDiskLate) = (0, false);
+        Perform();
+    }
+
+    /// <summary>A write has failed. A client that has changed something gets an error now, instead of waiting while the disk is full. Votes are withheld.</summary>
+    public void OnNotPersisted(StateNotPersisted failed)
+    {
+        if (_awaitedTicket == 0)
+            return;
+        _isDiskLate = true;
+        for (var count = _todo.Count; count > 0; count--)
+        {
+            var effect = _todo.Dequeue();
+            if (effect is HeldAnswer { IsChange: true, IsVote: false } answer)
+                sentinel.Post(answer.Answered with { Reply = Encoding.UTF8.GetBytes($"-{SentinelCommands.NotSaved(failed.Problem)}\r\n") });
+            else
+                PerformOrKeep(effect);
+        }
+    }
+
+    private void Flush()
+    {
+        TakeOver();
+        Perform();
+        ScheduleDeadline();
+    }
+
+    private void TakeOver()
+    {
+        if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskPatienceMs)
+        {
+            _isDiskLate = true;
+            // What waits already comes first: a PING is not understood before AUTH.
+            for (var count = _todo.Count; count > 0; count--)
+                PerformOrKeep(_todo.Dequeue());
+        }
+        foreach (var effect in _outbox)
+            PerformOrKeep(effect);
+        _outbox.Clear();
+    }
+
+    private void PerformOrKeep(object effect)
+    {
+        if (_isDiskLate && SaysNothingNew(effect))
+            Perform(effect);
+        else
+            _todo.Enqueue(effect);
+    }
+
+    /// <summary>Whether it may be done before what the monitor has decided since is written down: a restart would forget nothing that somebody was told.</summary>
+    private bool SaysNothingNew(object effect) => effect switch
+    {
+        OpenLink or CloseLink => true,
+        SendCommand send => send.Tag is CommandTag.Introduction or CommandTag.Ping or CommandTag.Info,
+        GrantLease grant => grant.Grant.RunId == _leaseholder,
+        HeldAnswer answer => !answer.IsChange && !answer.IsVote,
+        _ => false,
+    };
+
+    private void Perform()
+    {
+        while (_awaitedTicket == 0 && _todo.TryDequeue(out var effect))
+            Perform(effect);
+    }
+
+    private void Perform(object effect)
+    {
+        switch (effect)
+        {
+            case OpenLink open:
+                links.Open(open);
+                break;
+            case CloseLink close:
+                links.Close(close.Link);
+                break;
+            case SendCommand send:
+                links.Send(send);
+                break;
+            case GrantLease grant:
+                _leaseholder = grant.Grant.RunId;
+                _masters[grant.Address].Post(slotMap() is var version && version > 0 ? grant.Grant with { SlotMap = version } : grant.Grant);
+                break;
+            case Persist persist:
+                _awaitedTicket = ++_lastTicket;
+                _awaitedSince = clock.SentinelMs();
+                sentinel.Post(new PersistState(persist.State, _awaitedTicket));
+                break;
+            case HeldAnswer answer:
+                sentinel.Post(answer.Answered);
+                break;
+            default:
+                // Messages to peers, events, announcements and replies: the sentinel knows the receivers.
+                sentinel.Post(effect);
+                break;
+        }
+    }
+
+    /// <summary>Most steps leave the deadline where it is, or put it off. A timer that comes too early costs one step, which is less than a new one for each.</summary>
+    private void ScheduleDeadline()
+    {
+        if (monitor.NextDeadline >= _timerAt)
+            return;
+        _timerAt = monitor.NextDeadline;
+        turns.SetDeadline(nameof(MonitorDriver), _timerAt, clock.SentinelMs(), OnDeadline);
+    }
+
+    private void OnDeadline()
+    {
+        _timerAt = long.MaxValue;
+        Step(TimePassed.Instance);
+    }
+
+    /// <summary>A reply behind the effects of its command.</summary>
+    /// <param name="Answered">The reply.</param>
+    /// <param name="IsChange">The command has changed what is to be written down.</param>
+    /// <param name="IsVote">It may say for whom this sentinel has voted, which must never be forgotten once it was said.</param>
+    private sealed record HeldAnswer(CommandAnswered Answered, bool IsChange, bool IsVote);
+}

@@ -1,0 +1,87 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>A monitor's RESP connections, by the numbers that it has given them. Translates what happens on them into the monitor's inputs.</summary>
+/// <param name="monitor">The monitor's actor.</param>
+/// <param name="network">The network.</param>
+/// <param name="tls">The certificates; null: without TLS.</param>
+/// <param name="traffic">Counts the bytes.</param>
+internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContext? tls, TrafficCounters traffic)
+{
+    private readonly Dictionary<int, InstanceConnection> _links = [];
+    private readonly HashSet<int> _connecting = [];
+
+    /// <summary>The input that a reply is to the monitor.</summary>
+    public static SentinelInput Translate(LinkReply reply)
+    {
+        if (reply.Tag == CommandTag.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
+        {
+            var leader = opinion[1].Text;
+            return new OpinionArrived(reply.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
+        }
+
+        var kind = reply.Value.Kind switch
+        {
+            RespKind.SimpleString => ReplyKind.Status,
+            RespKind.Error => ReplyKind.Error,
+            RespKind.Bulk or RespKind.Verbatim => ReplyKind.Text,
+            _ => ReplyKind.Other,
+        };
+        return new ReplyArrived(reply.Link, reply.Tag, kind, kind == ReplyKind.Other ? "" : reply.Value.Text);
+    }
+
+    /// <summary>Begins to connect. The actor gets a <see cref="ConnectEnded"/>.</summary>
+    public void Open(OpenLink open)
+    {
+        _connecting.Add(open.Link);
+        network.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new ConnectEnded(open, result)));
+    }
+
+    /// <summary>Takes the connection over, and returns the inputs for the monitor.</summary>
+    public SentinelInput[] OnConnectEnded(ConnectEnded ended)
+    {
+        var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);
+        if (!_connecting.Remove(link))
+        {
+            // The monitor has stopped waiting for it.
+            result.Socket?.Dispose();
+            return [];
+        }
+
+        if (result.Socket is not { } socket)
+            return [new LinkLost(link, result.Error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? LinkFailure.Refused : LinkFailure.Unreachable)];
+        var opened = new LinkOpened(link) { LocalHost = socket.LocalEndPoint.Address.ToString() };
+        SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostReached(host, socket.RemoteEndPoint.Address.ToString()), opened];
+        var connection = new InstanceConnection(socket, traffic, link, monitor);
+        _links.Add(link, connection);
+        connection.StartReceiving();
+        return inputs;
+    }
+
+    /// <summary>A connection has ended. Returns null if the monitor has closed it already.</summary>
+    public LinkLost? OnEnded(LinkEnded ended) => _links.Remove(ended.Link) ? new LinkLost(ended.Link, LinkFailure.Reset) : null;
+
+    /// <summary>Sends a command, unless its connection has ended.</summary>
+    public void Send(SendCommand send) => _links.GetValueOrDefault(send.Link)?.SendCommand(send.Tag, send.Arguments);
+
+    /// <summary>Closes a connection, or abandons the attempt.</summary>
+    public void Close(int link)
+    {
+        _connecting.Remove(link);
+        if (_links.Remove(link, out var connection))
+            connection.Drop();
+    }
+
+    /// <summary>Closes all connections.</summary>
+    public void CloseAll()
+    {
+        foreach (var connection in _links.Values)
+            connection.Drop();
+    }
+}

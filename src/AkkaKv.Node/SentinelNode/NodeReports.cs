@@ -1,0 +1,93 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Translates between the cluster's messages and the monitors: what nodes report goes to the monitors that it concerns, and the nodes learn where the masters are.</summary>
+/// <param name="masters">The watched masters.</param>
+/// <param name="peers">The other sentinels.</param>
+/// <param name="shards">Null if the cluster has no shards.</param>
+/// <param name="ownNode">This node's actor, which tells the others.</param>
+internal sealed class NodeReports(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
+{
+    /// <summary>A node has announced itself. It is told the masters in case it has missed a failover; a node of a shard is told only its own.</summary>
+    public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        shards?.Hear(announcement, node, sender);
+        if (peers.Meet(announcement, node) is { } found)
+            masters.TellAll(found);
+        foreach (var master in masters.Announcements)
+        {
+            if (announcement.Knows is null || announcement.MasterName == master.MasterName)
+                sender.Post(Translate(master));
+        }
+
+        if (announcement.Knows is { } knows && shards?.Slots.NewsFor(knows) is { } news)
+            sender.Post(news);
+    }
+
+    /// <summary>A data node reports its status.</summary>
+    public void OnStatus(DataNodeStatus status)
+    {
+        shards?.Hear(status);
+        var news = Translate(status);
+        masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
+    }
+
+    /// <summary>A data node or a router knows later failovers than this sentinel has told it of.</summary>
+    public void OnShardsRecalled(ShardsTold told)
+    {
+        foreach (var shard in told.Shards)
+            masters.Find(shard.Name)?.Post(new ConfigurationRecalled(new HostPort(shard.Master.Host, shard.Master.Port), shard.Epoch));
+    }
+
+    /// <summary>A data node is alive, but too busy to answer PING.</summary>
+    public void OnAtWork(KeyspaceAtWork node)
+    {
+        var address = new HostPort(node.Host, node.Port);
+        masters.TellAbout(address, master: null, new NodeAtWork(address, node.RunId, node.ForMs));
+    }
+
+    /// <summary>A master reports its load.</summary>
+    public void OnLoad(ShardLoadTold told)
+    {
+        if (shards?.Hear(told) is { } share)
+            ownNode.Post(share);
+    }
+
+    /// <summary>A monitor's summary has changed.</summary>
+    public void OnSummary(SummaryChanged changed)
+    {
+        masters.Update(changed.Summary);
+        shards?.Hear(changed.Summary);
+    }
+
+    /// <summary>A monitor has a new master.</summary>
+    public void OnMaster(AnnounceMaster master)
+    {
+        masters.Update(master);
+        ownNode.Post(Translate(master));
+    }
+
+    /// <summary>A monitor is about to replace a master that still runs.</summary>
+    public void OnHandover(AnnounceHandover handover) => ownNode.Post(new MasterLeaves(handover.MasterName));
+
+    private static NodeStatus Translate(DataNodeStatus status) => new(
+        new HostPort(status.Host, status.Port),
+        status.RunId,
+        status.IsMaster ? InstanceRole.Master : InstanceRole.Replica,
+        status.MasterHost.Length > 0 ? new HostPort(status.MasterHost, status.MasterPort) : null,
+        status.LinkUp,
+        0,
+        status.Offset,
+        status.Priority)
+    {
+        MayDiffer = status.MayDiffer,
+        NodeTimeoutMs = status.NodeTimeoutMs,
+        Quorum = QuorumReport.TryRead(status.Quorum),
+    };
+
+    private static MasterChanged Translate(AnnounceMaster master) => new(master.MasterName, master.Address.Host, master.Address.Port, master.ConfigEpoch);
+}

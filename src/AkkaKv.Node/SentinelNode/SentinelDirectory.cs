@@ -1,0 +1,76 @@
+using System.Net;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>What the SENTINEL commands read and change, apart from the state of a single master.</summary>
+internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
+    : ISentinelDirectory
+{
+    /// <inheritdoc/>
+    public string MyId => profile.MyId;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<MasterSummary> Masters => masters.Masters;
+
+    /// <inheritdoc/>
+    public SentinelTimings Timings => profile.Timings;
+
+    /// <inheritdoc/>
+    public SentinelOptions Options => profile.Options;
+
+    /// <inheritdoc/>
+    public int SimulatedFailures { get; private set; }
+
+    /// <inheritdoc/>
+    public long NowMs => machine.Clock.SentinelMs();
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Plan => shards?.Explain() ?? [];
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ScriptJob> Scripts => scripts.Jobs;
+
+    /// <inheritdoc/>
+    public void Watch(MasterSettings settings) => masters.Watch(settings);
+
+    /// <inheritdoc/>
+    public void Unwatch(string masterName) => masters.Unwatch(masterName);
+
+    /// <inheritdoc/>
+    public void Reset(string masterName) => masters.Find(masterName)?.Post(new ResetRequested());
+
+    /// <inheritdoc/>
+    public void ChangeTimings(SentinelTimings timings)
+    {
+        profile.Timings = timings;
+        scripts.Change(timings);
+        masters.TellAll(new TimingsChanged(timings));
+    }
+
+    /// <inheritdoc/>
+    public void ChangeOptions(SentinelOptions options)
+    {
+        profile.Options = options;
+        journal.Change(journal.State with { Options = options });
+        masters.TellAll(new IdentityChanged(profile.Identity));
+    }
+
+    /// <inheritdoc/>
+    public void SimulateFailures(int flags)
+    {
+        SimulatedFailures = flags;
+        masters.TellAll(new FailuresSimulated(flags));
+    }
+
+    /// <inheritdoc/>
+    public string? Flush() => journal.Write();
+
+    /// <inheritdoc/>
+    public bool CanExecute(string path) => ExecutableFiles.Has(machine.Disk, path);
+
+    /// <inheritdoc/>
+    /// <remarks>As in Redis, the command waits for the name service if names are allowed.</remarks>
+    public bool CanResolve(string host) => IPAddress.TryParse(host, out _) || (Options.ResolveHostnames && machine.Network.CanResolve(host));
+}

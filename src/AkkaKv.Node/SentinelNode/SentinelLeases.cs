@@ -1,0 +1,23 @@
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Passes a master's lease messages to its monitor, and answers those of a master that this sentinel does not watch.</summary>
+internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters masters, bool hasShards, IClock clock)
+{
+    private readonly UnwatchedLeases? _unwatched = profile.Voters is { } voters ? new UnwatchedLeases(profile.MyId, voters) : null;
+
+    /// <summary>A message has come from a master.</summary>
+    public void OnMessage(LeaseMessage message, IMailbox master)
+    {
+        // Until the port is open, the sentinel has not started the monitors of the masters that it does watch.
+        if (masters.Find(message.MasterName) is { } monitor)
+            monitor.Post(new LeaseMessageForwarded(message, master));
+        else if (profile.ListeningPort is not null && !IsOfNewShard(message) && _unwatched?.On(message, clock.SentinelMs()) is { } grant)
+            master.Post(grant);
+    }
+
+    /// <summary>A new shard is watched in a moment. Only its monitor can tell the master that its quorum has never acknowledged a write.</summary>
+    private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
+}

@@ -1,0 +1,50 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Where the other sentinels of the cluster are, learned from their nodes' announcements and from their own messages.</summary>
+internal sealed class SentinelPeers(string myId, IClusterLinks links)
+{
+    private readonly Dictionary<string, IMailbox> _peers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HostPort> _addresses = new(StringComparer.Ordinal);
+
+    /// <summary>The sentinels met so far, with the addresses of their RESP ports.</summary>
+    public IEnumerable<PeerFound> Found => _addresses.Select(known => new PeerFound(known.Key, known.Value));
+
+    /// <summary>A node has announced itself. Returns its sentinel, if it has one whose address was not known.</summary>
+    public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
+    {
+        if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
+            return null;
+        _peers[announcement.Id] = links.At(node, ActorNames.Sentinel);
+
+        // A node with several roles announces its data port. Its sentinel's first message names the sentinel's port.
+        if (announcement.Roles.Contains(RoleNames.Data))
+            return null;
+        var address = new HostPort(announcement.Host, announcement.Port);
+        if (_addresses.TryGetValue(announcement.Id, out var known) && known == address)
+            return null;
+        _addresses[announcement.Id] = address;
+        return new PeerFound(announcement.Id, address);
+    }
+
+    /// <summary>A sentinel has sent a message. Answers go to its sender.</summary>
+    public void Heard(string id, IMailbox sentinel)
+    {
+        if (id != myId)
+            _peers[id] = sentinel;
+    }
+
+    /// <summary>Tells one sentinel, if it is known.</summary>
+    public void Tell(string id, object message) => _peers.GetValueOrDefault(id)?.Post(message);
+
+    /// <summary>Tells all.</summary>
+    public void TellAll(object message)
+    {
+        foreach (var peer in _peers.Values)
+            peer.Post(message);
+    }
+}

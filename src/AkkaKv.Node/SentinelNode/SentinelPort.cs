@@ -1,0 +1,36 @@
+using System.Net;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>The sentinel's RESP port. Accepted connections go to the <see cref="SentinelClients"/>.</summary>
+internal sealed class SentinelPort(SentinelSettings settings, SentinelClients clients, IMailbox sentinel, TlsContext tls, TrafficCounters traffic, INetwork network)
+{
+    /// <summary>Redis's default tcp-backlog.</summary>
+    private const int Backlog = 511;
+
+    private IListener? _listener;
+
+    /// <summary>Opens the port, but does not accept yet.</summary>
+    /// <exception cref="PortException">It cannot be opened.</exception>
+    public IPEndPoint Open()
+    {
+        _listener = network.Listen(settings.Host, settings.Port, settings.TlsPort, Backlog, tls, socket => sentinel.Post(new ClientAccepted(socket)));
+        return _listener.EndPoints[0];
+    }
+
+    /// <summary>Begins to accept.</summary>
+    public void Start() => _listener?.Start();
+
+    /// <summary>A client has connected.</summary>
+    public void OnAccepted(ClientAccepted accepted) => clients.Add(new SentinelClientConnection(accepted.Socket, traffic, sentinel));
+
+    /// <summary>Closes the port and all connections.</summary>
+    public void Close()
+    {
+        _listener?.Dispose();
+        clients.Close();
+    }
+}

@@ -1,0 +1,66 @@
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>What holds for a sentinel as a whole, whichever masters it watches. The caller of a setter tells the monitors.</summary>
+internal sealed class SentinelProfile
+{
+    /// <summary>The profile at the start.</summary>
+    public SentinelProfile(NodeSettings settings, SentinelState state)
+    {
+        Settings = settings.Sentinel;
+        MyId = state.MyId;
+        Voters = SentinelConfiguration.Voters(settings);
+        MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
+        Options = SentinelConfiguration.Options(Settings, state, settings.HasShards);
+        Timings = new SentinelTimings { DefaultDownAfterMs = MasterDefaults.DownAfterMs, DefaultFailoverTimeoutMs = MasterDefaults.FailoverTimeoutMs };
+        ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
+    }
+
+    /// <summary>The configuration.</summary>
+    public SentinelSettings Settings { get; }
+
+    /// <summary>This sentinel's id.</summary>
+    public string MyId { get; }
+
+    /// <summary>The sentinels that may vote; null: all that watch the same master.</summary>
+    public DeclaredVoters? Voters { get; }
+
+    /// <summary>The settings of a master that is added at run time.</summary>
+    public MasterSettings MasterDefaults { get; }
+
+    /// <summary>What SENTINEL CONFIG SET changes.</summary>
+    public SentinelOptions Options { get; set; }
+
+    /// <summary>What SENTINEL DEBUG changes.</summary>
+    public SentinelTimings Timings { get; set; }
+
+    /// <summary>See <see cref="ClusterIds"/>.</summary>
+    public string ClusterId { get; set; }
+
+    /// <summary>The port that the sentinel listens on; null until it does.</summary>
+    public int? ListeningPort { get; set; }
+
+    /// <summary>How this sentinel presents itself. Like Redis, it logs in at Redis Sentinels with its own password if no other is given.</summary>
+    public SentinelIdentity Identity
+    {
+        get
+        {
+            var port = Options.AnnouncePort != 0 ? Options.AnnouncePort
+                : Settings.ReachablePort != 0 ? Settings.ReachablePort
+                : ListeningPort ?? 0;
+            var host = Options.AnnounceIp.Length > 0 ? Options.AnnounceIp : Settings.ReachableHost;
+            return new SentinelIdentity(MyId, new HostPort(host, port))
+            {
+                ClusterId = ClusterId,
+                TellsAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
+                Credentials = Options.SentinelPassword.Length > 0
+                    ? new SentinelCredentials(Options.SentinelUser, Options.SentinelPassword)
+                    : new SentinelCredentials("", Settings.Password),
+            };
+        }
+    }
+}

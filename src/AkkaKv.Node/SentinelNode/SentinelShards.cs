@@ -1,0 +1,88 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>A sentinel's work in a cluster with shards: passes what it hears to the slot agreement, the cluster's growth and the assignment of nodes, in the order that they depend on.</summary>
+internal sealed class SentinelShards
+{
+    private readonly SentinelProfile _profile;
+    private readonly ClusterPlaces? _places;
+    private readonly ClusterGrowth _growth;
+    private readonly ITurnScheduler _turns;
+    private readonly IClock _clock;
+
+    /// <summary>Nodes are assigned to shards only if the settings do not declare the shards.</summary>
+    public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ITurnScheduler turns, IClock clock, ILog log)
+    {
+        (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
+        if (settings.FoundShards is { } found)
+            _places = new ClusterPlaces(settings, found, masters, slots, links, log);
+        _growth = new ClusterGrowth(settings, profile, masters, _places, log);
+    }
+
+    /// <summary>The slot map and the shards.</summary>
+    public SentinelSlots Slots { get; }
+
+    private long Now => _clock.SentinelMs();
+
+    /// <summary>What is about to happen, in words for an operator.</summary>
+    public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _places?.Explain(Slots.View, Now) ?? []];
+
+    /// <summary>Another sentinel's message about the slot map has come; null: time has passed.</summary>
+    public void Step(SlotMessage? message)
+    {
+        Slots.Step(message);
+        ScheduleStep();
+    }
+
+    /// <summary>A data node asks for a change of the slot map.</summary>
+    public void Hear(SlotChangeAsked asked)
+    {
+        Slots.Change(asked.Change);
+        ScheduleStep();
+    }
+
+    /// <summary>A data node hands in its slot map.</summary>
+    public void Hear(SlotMapRecalled recalled)
+    {
+        Slots.Hear(recalled);
+        Step(null);
+    }
+
+    /// <summary>A node has announced itself.</summary>
+    public void Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        Slots.Hear(announcement, sender, _profile.ClusterId);
+        foreach (var master in _growth.Hear(announcement, Slots.View))
+            Slots.Learn(master);
+        _places?.Hear(announcement, node, Now);
+        ScheduleStep();
+    }
+
+    /// <summary>A data node reports its status.</summary>
+    public void Hear(DataNodeStatus status)
+    {
+        _growth.Hear(status, Slots.View, Now);
+        Slots.Learn(status);
+        _places?.Hear(status, Slots.View, Now);
+    }
+
+    /// <summary>A monitor's summary has changed.</summary>
+    public void Hear(MasterSummary summary)
+    {
+        if (_growth.HasShard(summary.Name))
+            Slots.Learn(summary);
+    }
+
+    /// <summary>A master reports its load. Returns what is to be moved now, if anything.</summary>
+    public ShareAsked? Hear(ShardLoadTold told) => _growth.Hear(told.Load, Slots.View, Now);
+
+    /// <summary>A node asks whether it may stop. There is no answer if the shards are declared.</summary>
+    public LeaveAnswered? Hear(LeaveAsked asked) => _places is null ? null : new LeaveAnswered(_places.Hear(asked, Slots.View, Now));
+
+    private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShards), Slots.NextDeadline, Now, () => Step(null));
+}

@@ -1,0 +1,184 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>
+/// The shards of a cluster as a sentinel looks after them: agrees with the others on the slot map, writes down what it must not forget, and tells the nodes which shard has which slots and
+/// who its nodes are.
+/// </summary>
+/// <param name="agreement">Its part in the agreement.</param>
+/// <param name="journal">The sentinel's memory.</param>
+/// <param name="writer">Writes it.</param>
+/// <param name="peers">The other sentinels.</param>
+/// <param name="ownNode">This node's actor, which tells all nodes.</param>
+/// <param name="clock">The time.</param>
+/// <param name="log">The node's log.</param>
+internal sealed class SentinelSlots(
+    SlotAgreement agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
+{
+    /// <summary>How long the sentinel is without a map before it says why, and how often it says so again.</summary>
+    private const long ExplainAfterMs = 5_000;
+    private const long ExplainEveryMs = 30_000;
+
+    private readonly Queue<SlotEffect> _todo = new();
+    private readonly List<SlotEffect> _outbox = [];
+    private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
+    private bool _isWriting;
+    private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
+    private long _acceptedVersion = agreement.AcceptedVersion;
+
+    /// <summary>What this sentinel tells the nodes.</summary>
+    public ClusterView View { get; private set; } = ClusterView.Unknown;
+
+    /// <summary>See <see cref="SlotAgreement.AcceptedVersion"/>. May be asked by any thread.</summary>
+    public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
+
+    /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
+    public long NextDeadline => agreement.NextDeadline;
+
+    /// <summary>A message came, or time has passed.</summary>
+    public void Step(SlotMessage? message)
+    {
+        agreement.Step(clock.SentinelMs(), message, _outbox);
+        // Before anybody hears that it was accepted.
+        Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
+        foreach (var effect in _outbox)
+            _todo.Enqueue(effect);
+        _outbox.Clear();
+        Perform();
+        if (clock.SentinelMs() < _explainAt || agreement.Obstacle is not { } obstacle)
+            return;
+        _explainAt = clock.SentinelMs() + ExplainEveryMs;
+        log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
+    }
+
+    /// <summary>A process has announced itself. A data node of this cluster that has seen a newer map than this sentinel is asked for it.</summary>
+    /// <param name="announcement">What it says.</param>
+    /// <param name="node">Its actor.</param>
+    /// <param name="clusterId">What this sentinel says about its own cluster.</param>
+    public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
+    {
+        if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
+            return;
+        witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
+        var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
+        if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
+            node.Post(new SlotMapAsked());
+        agreement.WitnessesChanged(clock.SentinelMs());
+    }
+
+    /// <summary>A data node hands in its map.</summary>
+    public void Hear(SlotMapRecalled recalled)
+    {
+        if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
+            log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
+        agreement.Witnesses?.Hear(recalled.Map);
+        agreement.WitnessesChanged(clock.SentinelMs());
+    }
+
+    /// <summary>A data node asks for a change of the map. Where it is not possible any more nothing happens: the node hears of the newer map, or asks again.</summary>
+    public void Change(SlotChange change)
+    {
+        if (!agreement.MayPropose || agreement.IsBehindDataNodes || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)
+            return;
+        agreement.Propose(next);
+        Step(null);
+    }
+
+    /// <summary>A master or its replicas look different now.</summary>
+    public void Learn(MasterSummary master)
+    {
+        var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address.Host, address.Port, master.DownReplicas.Contains(address)));
+        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress.Host, master.NodeAddress.Port, master.Status != "ok"), [.. replicas]));
+    }
+
+    /// <summary>A data node says by which name clients know it, every second.</summary>
+    public void Learn(DataNodeStatus status)
+    {
+        if (_hostnames.GetValueOrDefault((status.Host, status.Port), "") == status.Hostname)
+            return;
+        _hostnames[(status.Host, status.Port)] = status.Hostname;
+        if (View.Shards.FirstOrDefault(shard => shard.Has(status.Host, status.Port)) is { } own)
+            Learn(own);
+    }
+
+    /// <summary>What a node has to be told that knows this; null: nothing.</summary>
+    public ShardsTold? NewsFor(long knows) => knows == View.Digest ? null : new ShardsTold(View.Map, View.Shards) { IsWhole = true };
+
+    /// <summary>Whether there has never been a slot map.</summary>
+    public bool HasNone => agreement.HasNone;
+
+    /// <summary>The cluster gets its first slot map. Where there is one already, nothing happens.</summary>
+    public void Found(SlotMap first)
+    {
+        if (!agreement.MayPropose || !agreement.HasNone || agreement.IsProposing)
+            return;
+        agreement.Propose(first);
+        Step(null);
+    }
+
+    /// <summary>A master is not watched any more. Its shard is gone, unless it has slots.</summary>
+    public void Forget(string masterName)
+    {
+        var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);
+        Learn(view, new ShardsTold(view.Map, view.Shards) { IsWhole = true });
+    }
+
+    /// <summary>A node that is down has no name: a sentinel that has started since could not know it, and all are to say the same.</summary>
+    private void Learn(Shard shard)
+    {
+        string[] hostnames = [.. shard.Nodes.Select(node => node.IsDown ? "" : _hostnames.GetValueOrDefault((node.Host, node.Port), ""))];
+        var named = shard with { Hostnames = hostnames.Any(name => name.Length > 0) ? hostnames : [] };
+        Learn(View.With(named), new ShardsTold(null, [named]));
+    }
+
+    private void Learn(ClusterView view, ShardsTold news)
+    {
+        if (view == View)
+            return;
+        View = view;
+        ownNode.Post(news);
+    }
+
+    private void Perform()
+    {
+        while (!_isWriting && _todo.TryDequeue(out var effect))
+        {
+            switch (effect)
+            {
+                case RememberSlots remember:
+                    _isWriting = true;
+                    journal.Change(journal.State with { Slots = remember.Memory }, OnWritten);
+                    writer.Schedule();
+                    break;
+                case TellOfSlots { SentinelId: { } id } one:
+                    peers.Tell(id, one.Message);
+                    break;
+                case TellOfSlots all:
+                    peers.TellAll(all.Message);
+                    break;
+                case SlotsLearned learned:
+                    Learn(View.With(learned.Map), new ShardsTold(learned.Map, []));
+                    log.Info("The slot map has {0}", learned.Map);
+                    Rehearse(learned.Map);
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Requests wait while a move is ended, and code that runs for the first time has to be compiled: so the map that ends it is made once before.</summary>
+    private static void Rehearse(SlotMap map)
+    {
+        if (map.Moves is [var move, ..])
+            _ = map.Complete(move.Id)?.ToString();
+    }
+
+    private void OnWritten()
+    {
+        _isWriting = false;
+        Perform();
+    }
+}

@@ -1,0 +1,141 @@
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>
+/// The sentinel's memory in front of its file. Changes are collected and written together, on another thread: lease requests
+/// of all shards pass through the sentinel's mailbox, and must not wait for an fsync. A change is reported as durable only
+/// after the write that contains it has returned. Used on the sentinel's turn.
+/// </summary>
+internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
+{
+    private readonly List<Action> _whenDurable = [];
+    private RunningWrite? _running;
+    private bool _isFailing;
+
+    /// <summary>What the file holds, or will hold after the next write.</summary>
+    public SentinelState State { get; private set; } = state;
+
+    /// <summary>Whether there are changes that no write has picked up.</summary>
+    public bool IsDirty { get; private set; }
+
+    /// <summary>Reads the sentinel's state. If it was started with a sentinel.conf, that file follows the state from now on.</summary>
+    /// <exception cref="FormatException">The state file is damaged.</exception>
+    public static SentinelStateJournal Open(NodeSettings settings, Machine machine, ILog log)
+    {
+        var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
+        var state = SentinelConfiguration.Identify(settings, file.Read(), machine.Random);
+        var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null } ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log) : null;
+        confFile?.Keep(state);
+        return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
+    }
+
+    /// <summary>Changes the state; the callback comes when the change is durable.</summary>
+    public void Change(SentinelState next, Action? whenDurable = null)
+    {
+        State = next;
+        IsDirty = true;
+        if (whenDurable is not null)
+            _whenDurable.Add(whenDurable);
+    }
+
+    /// <summary>Starts to write the state, unless a write is running.</summary>
+    /// <param name="ended">Called on another thread when it is time for <see cref="EndWrite"/>.</param>
+    public void BeginWrite(Action ended)
+    {
+        if (_running is not null)
+            return;
+        var write = TakeChanges();
+        workers.Run(() =>
+        {
+            Perform(write);
+            ended();
+        });
+    }
+
+    /// <summary>
+    /// Waits for the running write, if there is one, and reports its changes as durable. Returns null, or what went wrong; then
+    /// the changes still wait, and no vote leaves this process.
+    /// </summary>
+    public string? EndWrite()
+    {
+        if (_running is not { } write)
+            return null;
+        workers.WaitUntil(() => write.Outcome.IsKnown, Timeout.InfiniteTimeSpan);
+        _running = null;
+        if (write.Outcome.Problem is { } problem)
+        {
+            if (!_isFailing)
+                log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem);
+            _isFailing = IsDirty = true;
+            return problem;
+        }
+
+        if (_isFailing)
+            log.Warning("{0} can be written again", file.FilePath);
+        _isFailing = false;
+        var durable = _whenDurable[..write.CallbackCount];
+        _whenDurable.RemoveRange(0, write.CallbackCount);
+        foreach (var tell in durable)
+            tell();
+        confFile?.Keep(write.State);
+        return null;
+    }
+
+    /// <summary>Writes the state and waits for the disk, for an operator's command whose reply says whether that worked.</summary>
+    public string? Write()
+    {
+        EndWrite();
+        Perform(TakeChanges());
+        return EndWrite();
+    }
+
+    /// <summary>Waits for the running write, because the sentinel's next incarnation reads the file.</summary>
+    public void Close()
+    {
+        EndWrite();
+        confFile?.Write();
+    }
+
+    private RunningWrite TakeChanges()
+    {
+        IsDirty = false;
+        return _running = new RunningWrite(State, _whenDurable.Count, new WriteOutcome());
+    }
+
+    private void Perform(RunningWrite write)
+    {
+        try
+        {
+            file.Write(write.State);
+            write.Outcome.Set(null);
+        }
+        catch (Exception problem)
+        {
+            // Whatever escapes from a worker ends the process.
+            write.Outcome.Set(problem.Message);
+        }
+    }
+
+    /// <param name="State">What is being written.</param>
+    /// <param name="CallbackCount">How many of the waiting callbacks belong to changes in it.</param>
+    /// <param name="Outcome">Set by the writing thread.</param>
+    private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
+
+    private sealed class WriteOutcome
+    {
+        private volatile bool _isKnown;
+
+        public bool IsKnown => _isKnown;
+
+        public string? Problem { get; private set; }
+
+        public void Set(string? problem)
+        {
+            Problem = problem;
+            _isKnown = true;
+        }
+    }
+}

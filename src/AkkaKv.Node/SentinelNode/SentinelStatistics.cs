@@ -1,0 +1,41 @@
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Collects what INFO says about a sentinel.</summary>
+internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirectory directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
+{
+    private const int RunIdDigits = 40;
+
+    private readonly string _runId = machine.Random.NextHex(RunIdDigits);
+    private readonly long _startedAtMs = machine.Clock.SentinelMs();
+
+    /// <summary>The present values.</summary>
+    public SentinelFacts Collect(SentinelClients clients)
+    {
+        var usage = machine.Process.MeasureUsage();
+        return new SentinelFacts(
+            _runId,
+            machine.Process.Identity.Id,
+            profile.Identity.Address.Port,
+            (machine.Clock.SentinelMs() - _startedAtMs) / 1000,
+            machine.Process.Identity.Executable,
+            clients.Count,
+            clients.ConnectionsReceived,
+            clients.RequestsReceived,
+            traffic.Received,
+            traffic.Sent,
+            clients.ListenerCount,
+            usage.SystemTime.TotalSeconds,
+            usage.UserTime.TotalSeconds,
+            events.TiltSeconds,
+            directory.SimulatedFailures,
+            scripts.RunningCount,
+            scripts.Jobs.Count)
+        {
+            ClusterId = profile.ClusterId,
+        };
+    }
+}

@@ -1,0 +1,147 @@
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Runs each monitor in an actor of its own.</summary>
+internal interface IMonitorHost
+{
+    /// <summary>Starts an actor, which creates the monitor in its own turn.</summary>
+    IMailbox Start(string masterName, Func<MasterMonitor> create);
+
+    /// <summary>Stops the actor for good.</summary>
+    void Stop(IMailbox monitor);
+}
+
+/// <summary>The masters that a sentinel watches: their monitors, and what each has last reported.</summary>
+internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peers, SentinelStateJournal journal, IMonitorHost host, Machine machine)
+{
+    private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
+
+    /// <summary>The masters, ordered by name.</summary>
+    public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
+
+    /// <summary>The latest decision on where each master is.</summary>
+    public IEnumerable<AnnounceMaster> Announcements => _entries.Values.Select(entry => entry.Announcement).OfType<AnnounceMaster>();
+
+    /// <summary>The monitors, ordered by their masters' names.</summary>
+    public IEnumerable<IMailbox> Monitors => _entries.Values.Select(entry => entry.Monitor);
+
+    /// <summary>The monitor of a master; null if it is not watched.</summary>
+    public IMailbox? Find(string masterName) => _entries.GetValueOrDefault(masterName)?.Monitor;
+
+    /// <summary>Begins to watch a master that is declared, or in the journal already.</summary>
+    public void WatchDeclared(MasterSettings settings)
+    {
+        var summary = new MasterSummary(settings.Name, "ok", settings.Address, 0, 1, 0, false);
+        _entries[settings.Name] = new WatchedEntry(settings, Start(settings), summary, null);
+    }
+
+    /// <summary>Begins to watch a new master, and adds it to the journal.</summary>
+    public void Watch(MasterSettings settings)
+    {
+        var defaults = profile.MasterDefaults;
+        var complete = settings with
+        {
+            ParallelSyncs = defaults.ParallelSyncs,
+            MasterRebootDownAfterMs = defaults.MasterRebootDownAfterMs,
+            StuckAfterMs = defaults.StuckAfterMs,
+            NotificationScript = defaults.NotificationScript,
+            ClientReconfigScript = defaults.ClientReconfigScript,
+            CommandNames = defaults.CommandNames,
+            TrustHardEvidence = defaults.TrustHardEvidence,
+            AuthUser = defaults.AuthUser,
+            AuthPassword = defaults.AuthPassword,
+        };
+        var remembered = new MasterState(complete.Name, complete.Address, 0, 0, "", 0, [], [], complete);
+        journal.Change(journal.State.With(remembered));
+        WatchDeclared(complete);
+    }
+
+    /// <summary>Stops watching a master, and removes it from the journal.</summary>
+    public void Unwatch(string masterName)
+    {
+        if (!_entries.Remove(masterName, out var entry))
+            return;
+        entry.Monitor.Post(new WatchEnded(IsRemoved: true));
+        host.Stop(entry.Monitor);
+        journal.Change(journal.State.Without(masterName));
+    }
+
+    /// <summary>Tells every monitor.</summary>
+    public void TellAll(object message)
+    {
+        foreach (var entry in _entries.Values)
+            entry.Monitor.Post(message);
+    }
+
+    /// <summary>Tells the monitors that know a data node. If none does, all are told, because it may be known under another address.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="master">The master that it follows; null: none.</param>
+    /// <param name="news">The message.</param>
+    public void TellAbout(HostPort node, HostPort? master, SentinelInput news)
+    {
+        var isKnown = false;
+        foreach (var (monitor, summary) in _entries.Values.Select(entry => (entry.Monitor, entry.Summary)))
+        {
+            if (summary.NodeAddress != node && summary.NodeAddress != master && !summary.ReplicaAddresses.Contains(node))
+                continue;
+            isKnown = true;
+            monitor.Post(news);
+        }
+
+        if (!isKnown)
+            TellAll(news);
+    }
+
+    /// <summary>A data node belongs to this shard, so it is not a replica in any other.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="masterName">Its shard; empty: it has none.</param>
+    public void Settle(HostPort node, string masterName)
+    {
+        foreach (var (name, entry) in _entries)
+        {
+            if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
+                entry.Monitor.Post(new ReplicaDismissed(node, IsElsewhere: true));
+        }
+    }
+
+    /// <summary>A monitor's summary has changed.</summary>
+    public void Update(MasterSummary summary)
+    {
+        if (_entries.GetValueOrDefault(summary.Name) is { } entry)
+            _entries[summary.Name] = entry with { Summary = summary };
+    }
+
+    /// <summary>A master has another address now.</summary>
+    public void Update(AnnounceMaster announcement)
+    {
+        if (_entries.GetValueOrDefault(announcement.MasterName) is { } entry)
+            _entries[announcement.MasterName] = entry with { Announcement = announcement };
+    }
+
+    /// <summary>Replaces a monitor that has failed. Returns false if it was stopped on purpose.</summary>
+    public bool Replace(IMailbox dead)
+    {
+        var entry = _entries.Values.FirstOrDefault(watched => watched.Monitor.Equals(dead));
+        if (entry is null)
+            return false;
+        _entries[entry.Settings.Name] = entry with { Monitor = Start(entry.Settings) };
+        return true;
+    }
+
+    private IMailbox Start(MasterSettings master)
+    {
+        // The monitor is created on another thread, so everything that may change is read here.
+        var (identity, timings) = (profile.Identity, profile.Timings);
+        var remembered = journal.State.Find(master.Name) ?? SentinelConfiguration.Known(profile.Settings, master.Name);
+        var seed = (ulong)machine.Random.Next(int.MaxValue);
+        var monitor = host.Start(master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed));
+        foreach (var peer in peers.Found)
+            monitor.Post(peer);
+        return monitor;
+    }
+
+    private sealed record WatchedEntry(MasterSettings Settings, IMailbox Monitor, MasterSummary Summary, AnnounceMaster? Announcement);
+}
