@@ -29,7 +29,7 @@ internal sealed record Outcome(ulong Seed, WorldOptions Options, InvariantViolat
     /// <summary>The problem, and how to see it again.</summary>
     public string Describe() => $"""
         seed {Seed} failed: {Violation?.Message}
-        replay it with: dotnet run -c Release --project tests/AkkaKv.Simulation -- {(Options.Theme is { } theme ? $"--theme {theme} " : "")}--seed {Seed} --trace
+        replay it with: dotnet run -c Release --project tests/AkkaKv.Simulation -- --models {(Options.Theme is { } theme ? $"--theme {theme} " : "")}--seed {Seed} --trace
         """;
 }
 
