@@ -1,4 +1,5 @@
 using AkkaKv.Actors.Composition;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration.State;
 using AkkaKv.Node;
 using AkkaKv.Node.LifeCycle;
@@ -84,7 +85,7 @@ internal sealed class NodeProcess : INodeListener
         if (life.Directory is null)
             return false;
         if (life.Directory.IsShared && settings.AwaitedCluster is null)
-            NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Persistence.FileName);
+            NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Get(Setting.DbFileName));
         if (Reassignment.TakeFirstShard(_machine.Disk, settings))
             return false;
 

@@ -13,7 +13,7 @@ internal static class StartRemarks
         NodeSettings settings = loaded.Settings!;
         foreach (string path in loaded.Overruled)
             NodeLog.RewriteOverruled(log, path);
-        foreach (string doubt in settings.Has(RoleSet.Data) ? settings.Replication.Doubts() : [])
+        foreach (string doubt in settings.Has(RoleSet.Data) ? ReplicationSettings.Doubts(settings.Values) : [])
             NodeLog.Doubt(log, doubt);
         if (settings.Has(RoleSet.Data) && LuaLibrary.Problem is { } problem)
             NodeLog.NoScripts(log, problem["ERR ".Length..]);

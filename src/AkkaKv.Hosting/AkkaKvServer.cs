@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Operations;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -23,7 +24,7 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     /// That form has no way to write a comma in a password.
     /// </summary>
     /// <exception cref="InvalidOperationException">The node has not started yet.</exception>
-    public string ConnectionString => Node.Settings.Gateway.Password is { Length: > 0 } password ? $"{EndPoint},password={password}" : EndPoint.ToString();
+    public string ConnectionString => Node.Settings.Get(Setting.RequirePass) is { Length: > 0 } password ? $"{EndPoint},password={password}" : EndPoint.ToString();
 
     /// <summary>Whether it has run, and does no more.</summary>
     internal bool HasStopped => Node.HasStopped;

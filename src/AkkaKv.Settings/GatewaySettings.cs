@@ -4,7 +4,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The RESP port of a data node, and its Unix socket: <c>akkakv.gateway</c>.</summary>
+/// <summary>The RESP port of a data node, and its Unix socket: the addresses of <c>akkakv.gateway</c>, and what is no single row of <see cref="Setting"/> there.</summary>
 public sealed record GatewaySettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
@@ -18,9 +18,6 @@ public sealed record GatewaySettings
 
     /// <summary>The Unix socket to listen on; null: none.</summary>
     public UnixSocketSettings? UnixSocket { get; init; }
-
-    /// <summary>The permissions that a Unix socket has or would have; none: as umask gives them.</summary>
-    public UnixFileMode UnixSocketPermissions { get; init; }
 
     /// <summary>Whether it can be reached by TCP, with TLS or without.</summary>
     public bool HasTcpPort => Port != 0 || TlsPort != 0 || UnixSocket is null;
@@ -40,44 +37,11 @@ public sealed record GatewaySettings
     /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (TellsTlsPort || Port == 0) ? TlsPort : Port;
 
-    /// <summary>requirepass; empty: none.</summary>
-    public required string Password { get; init; }
-
-    /// <summary>aclfile: where users are kept; empty: nowhere.</summary>
-    public required string AclFile { get; init; }
-
     /// <summary>The users at the start, lines of "user NAME rules".</summary>
     public required string UserLines { get; init; }
 
-    /// <summary>Without a password serve only loopback clients, unless <see cref="Host"/> names the addresses to serve.</summary>
-    public required bool ProtectedMode { get; init; }
-
-    /// <summary>Who may use DEBUG.</summary>
-    public ProtectedAction DebugCommand { get; init; } = ProtectedAction.Yes;
-
-    /// <summary>Who may say by CONFIG SET where files are.</summary>
-    public ProtectedAction ProtectedConfigs { get; init; } = ProtectedAction.No;
-
     /// <summary>rename-command: the commands by the names that clients call them by.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
-
-    /// <summary>Connections not yet accepted that the system keeps.</summary>
-    public required int Backlog { get; init; }
-
-    /// <summary>maxclients.</summary>
-    public required int MaxClients { get; init; }
-
-    /// <summary>A silent client is disconnected after it; zero: never.</summary>
-    public required TimeSpan IdleTimeout { get; init; }
-
-    /// <summary>Period of TCP keepalive probes; zero: none.</summary>
-    public required TimeSpan TcpKeepalive { get; init; }
-
-    /// <summary>proto-max-bulk-len, bytes.</summary>
-    public required long MaxBulkLength { get; init; }
-
-    /// <summary>client-query-buffer-limit, bytes.</summary>
-    public required long QueryBufferLimit { get; init; }
 
     /// <summary>client-output-buffer-limit normal.</summary>
     public required OutputBufferLimit NormalOutput { get; init; }
@@ -91,38 +55,29 @@ public sealed record GatewaySettings
     internal static GatewaySettings Read(SettingsReader reader)
     {
         const string At = "akkakv.gateway";
-        string unixSocket = reader.Text($"{At}.unix-socket");
-        UnixFileMode permissions = UnixSocketSettings.ReadPermissions(reader, $"{At}.unix-socket-permissions");
+        var (unixSocket, permissions) = (reader.Get(Setting.UnixSocket), (UnixFileMode)reader.Get(Setting.UnixSocketPermissions));
+        reader.ReadRowsThrough(Setting.TlsPort);
+        var (announceHost, announcePort) = (reader.Text($"{At}.announce-host"), reader.Port($"{At}.announce-port", allowZero: true));
+        reader.ReadRowsThrough(Setting.AclFile);
+        string users = GatewayUsers.Read(reader, At);
+        reader.ReadRowsThrough(Setting.ProtectedConfigs);
+        CommandTable commands = RenamedCommands.Read(reader, $"{At}.rename-commands");
+        reader.ReadRowsThrough(Setting.QueryBufferLimit);
         return new GatewaySettings
         {
-            Host = reader.Addresses($"{At}.host"),
-            Port = reader.Port($"{At}.port", allowZero: true),
-            TlsPort = reader.Port($"{At}.tls-port", allowZero: true),
+            Host = reader.Get(Setting.Bind),
+            Port = reader.Get(Setting.Port),
+            TlsPort = reader.Get(Setting.TlsPort),
             UnixSocket = unixSocket.Length == 0 ? null : new UnixSocketSettings(unixSocket, permissions),
-            UnixSocketPermissions = permissions,
-            AnnounceHost = reader.Text($"{At}.announce-host"),
-            AnnouncePort = reader.Port($"{At}.announce-port", allowZero: true),
-            Password = reader.Text($"{At}.password"),
-            AclFile = reader.Text($"{At}.acl-file"),
-            UserLines = GatewayUsers.Read(reader, At),
-            ProtectedMode = reader.Switch($"{At}.protected-mode"),
-            DebugCommand = Protected(reader, $"{At}.enable-debug-command"),
-            ProtectedConfigs = Protected(reader, $"{At}.enable-protected-configs"),
-            Commands = RenamedCommands.Read(reader, $"{At}.rename-commands"),
-            Backlog = reader.Whole($"{At}.backlog", "tcp-backlog"),
-            MaxClients = reader.Whole($"{At}.max-clients", "maxclients"),
-            IdleTimeout = reader.Duration($"{At}.idle-timeout", "timeout", TimeSpan.FromSeconds(1)),
-            TcpKeepalive = reader.Duration($"{At}.tcp-keepalive", "tcp-keepalive", TimeSpan.FromSeconds(1)),
-            MaxBulkLength = reader.Bytes($"{At}.max-bulk-length", "proto-max-bulk-len"),
-            QueryBufferLimit = reader.Bytes($"{At}.query-buffer-limit", "client-query-buffer-limit"),
+            AnnounceHost = announceHost,
+            AnnouncePort = announcePort,
+            UserLines = users,
+            Commands = commands,
             NormalOutput = OutputBufferLimit.Read(reader, $"{At}.output-buffer-limit.normal"),
             ReplicaOutput = OutputBufferLimit.Read(reader, $"{At}.output-buffer-limit.replica"),
             PubSubOutput = OutputBufferLimit.Read(reader, $"{At}.output-buffer-limit.pubsub"),
         };
     }
-
-    private static ProtectedAction Protected(SettingsReader reader, string path) =>
-        reader.Choice(path, ("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
 }
 
 /// <summary>When a client with too many unsent replies is disconnected; the rule of Redis's client-output-buffer-limit.</summary>

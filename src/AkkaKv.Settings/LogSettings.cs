@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Parameters;
+
 namespace AkkaKv.Settings;
 
 /// <summary>The least severe messages that are logged.</summary>
@@ -46,7 +48,7 @@ public sealed record LogSettings
 
     internal static LogSettings Read(SettingsReader reader) => new()
     {
-        File = reader.Text("akkakv.log.file"),
+        File = reader.Get(Setting.LogFile),
         Syslog = SyslogSettings.Read(reader),
         Level = reader.Choice("akkakv.log.level", ("debug", LogThreshold.Debug), ("verbose", LogThreshold.Verbose), ("info", LogThreshold.Info),
             ("warning", LogThreshold.Warning), ("error", LogThreshold.Error)),

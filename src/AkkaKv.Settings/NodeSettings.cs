@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -32,11 +33,8 @@ public sealed record NodeSettings
     /// <summary>The RESP port of a data node.</summary>
     public required GatewaySettings Gateway { get; init; }
 
-    /// <summary>The data of a data node.</summary>
-    public required KeyspaceSettings Keyspace { get; init; }
-
-    /// <summary>The files of a data node.</summary>
-    public required PersistenceSettings Persistence { get; init; }
+    /// <summary>What the configuration gives the rows of <see cref="Setting"/> that have a path. CONFIG SET does not change it.</summary>
+    public required SettingValues Values { get; init; }
 
     /// <summary>Replication of a data node.</summary>
     public required ReplicationSettings Replication { get; init; }
@@ -101,6 +99,10 @@ public sealed record NodeSettings
     /// <summary>Whether a port or a link of this process has TLS.</summary>
     public bool UsesTls => TlsPort is not null || TlsLink is not null;
 
+    /// <summary>One of <see cref="Values"/>.</summary>
+    public T Get<T>(Setting<T> setting)
+        where T : notnull => Values.Get(setting);
+
     /// <summary>True when this process has the role.</summary>
     public bool Has(RoleSet role) => (Roles & role) != 0;
 
@@ -123,7 +125,7 @@ public sealed record NodeSettings
     private NodeSettings WithoutData() => this with
     {
         Replication = Replication with { MasterName = "", RoleWait = TimeSpan.Zero, Fencing = false },
-        Persistence = Persistence with { AppendOnly = false, Save = "" },
+        Values = Values.With(Setting.AppendOnly, false).With(Setting.Save, ""),
     };
 
     /// <summary>
@@ -153,8 +155,6 @@ public sealed record NodeSettings
             DataDir = reader.RequiredText("akkakv.data-dir", "a directory"),
             OwnsDataDir = reader.Switch("akkakv.own-data-dir"),
             Gateway = GatewaySettings.Read(reader),
-            Keyspace = KeyspaceSettings.Read(reader),
-            Persistence = PersistenceSettings.Read(reader),
             Replication = ReplicationSettings.Read(reader),
             Sentinel = SentinelSettings.Read(reader),
             Router = RouterSettings.Read(reader),
@@ -162,13 +162,14 @@ public sealed record NodeSettings
             Tls = TlsSection.Read(reader),
             Http = HttpSettings.Read(reader),
             Log = LogSettings.Read(reader),
+            Values = reader.ReadAllRows(),
             Parameters = RedisParameters.Read(reader),
         };
         settings = settings with
         {
             Name = name.Length > 0 ? name : DefaultName(settings),
             IsNamed = name.Length > 0,
-            Gateway = settings.Gateway with { TellsTlsPort = settings.Replication.Tls },
+            Gateway = settings.Gateway with { TellsTlsPort = settings.Get(Setting.TlsReplication) },
         };
         settings = FoundShards.Read(reader) is { } found
             ? found.Apply(settings, reader)
@@ -282,7 +283,7 @@ public sealed record NodeSettings
 
     /// <summary>The setting that makes links with TLS; null: there are none.</summary>
     private string? TlsLink => First(
-        (Has(RoleSet.Data) && Replication.Tls, "akkakv.replication.tls"),
+        (Has(RoleSet.Data) && Get(Setting.TlsReplication), "akkakv.replication.tls"),
         (Has(RoleSet.Sentinel) && Sentinel.TlsLinks, "akkakv.sentinel.tls-links"),
         (Has(RoleSet.Gateway) && Router.TlsLinks, "akkakv.router.tls-links"),
         (Cluster is { Enabled: true, Tls: true }, "akkakv.cluster.tls"));

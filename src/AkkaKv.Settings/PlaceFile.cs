@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -54,7 +55,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
     /// <param name="persistence">Names the data files.</param>
     /// <exception cref="IOException">It could not be done.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
-    public void Change(DeclaredShard? place, PersistenceSettings persistence)
+    public void Change(DeclaredShard? place, SettingValues persistence)
     {
         if (_file.Exists || IsPuttingAside)
             PutAside(persistence);
@@ -62,7 +63,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
             _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
     }
 
-    private void PutAside(PersistenceSettings persistence)
+    private void PutAside(SettingValues persistence)
     {
         disk.CreateDirectory(_beingPutAside);
 
@@ -72,7 +73,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
         disk.SyncDirectory(directory);
 
         // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
-        List<string> names = [persistence.FileName, persistence.AppendDirectoryName, persistence.AppendFileName, "quorum.json"];
+        List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName), "quorum.json"];
         if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
             names.Add("cluster.json");
         foreach (string path in disk.ListFiles(directory).Concat(disk.ListDirectories(directory)))

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
@@ -38,7 +39,7 @@ public sealed record QuorumSettings
         IsWholeShard = reader.ListText($"{At}.nodes") == "*",
         Nodes = reader.ListText($"{At}.nodes") == "*" ? [] : reader.Endpoints($"{At}.nodes"),
         NodesMin = reader.Whole($"{At}.min-nodes", 1, 99),
-        ReplyTimeout = reader.Duration($"{At}.reply-timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)),
+        ReplyTimeout = reader.Get(Setting.QuorumReplyTimeout),
     };
 
     /// <summary>What must be true of a data node that is one of them.</summary>

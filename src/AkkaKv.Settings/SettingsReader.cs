@@ -20,10 +20,12 @@ public sealed record SettingsProblem(string Path, string Message);
 /// that cannot be read is reported and answered by a harmless stand-in; the caller must not use the result when there are problems.
 /// The paths that were asked for are the settings that exist: <see cref="Unknown"/> lists the others.
 /// </summary>
-public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk)
+public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk) : ISettingSource, ISettingValues
 {
+    private readonly HashSet<ConfigParameter> _rowsRead = [];
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
     private readonly List<SettingsProblem> _problems = [];
+    private SettingValues _values = SettingValues.Defaults;
 
     /// <summary>Holds the files that settings name.</summary>
     public IDisk Disk => disk;
@@ -36,6 +38,37 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
 
     /// <summary>The settings present that nothing asked for, sorted.</summary>
     public IEnumerable<string> Unknown => entries.Keys.Where(path => !_asked.Contains(path)).Order(StringComparer.Ordinal);
+
+    /// <inheritdoc/>
+    public T Get<T>(Setting<T> setting)
+        where T : notnull
+    {
+        ReadRow(setting);
+        return _values.Get(setting);
+    }
+
+    /// <summary>Reads a row, unless it was read before.</summary>
+    public void ReadRow(ConfigParameter row)
+    {
+        if (_rowsRead.Add(row))
+            _values = row.Read(this, _values);
+    }
+
+    /// <summary>Reads all rows up to this one in the order of reference.conf. It only decides where their problems stand among the others.</summary>
+    public void ReadRowsThrough(ConfigParameter last)
+    {
+        foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
+            ReadRow(ConfigTable.ByPath[path]);
+        ReadRow(last);
+    }
+
+    /// <summary>Reads the rows that nobody has asked for yet, and returns the values of all.</summary>
+    public SettingValues ReadAllRows()
+    {
+        foreach (ConfigParameter row in ConfigTable.ByPath.Values)
+            ReadRow(row);
+        return _values;
+    }
 
     /// <summary>Reports a problem found by the caller, for rules over several settings.</summary>
     public void Report(string path, string message) => _problems.Add(new SettingsProblem(path, message));
@@ -74,6 +107,26 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         if (words.Length == 0 || words.Contains("-"))
             Expected(path, "an address to listen on, or several", entry);
         return string.Join(' ', words);
+    }
+
+    /// <summary>The password itself, or what stands in the file whose name is in PATH-file.</summary>
+    public string Password(string path)
+    {
+        string given = Text(path);
+        string file = Text($"{path}-file");
+        if (file.Length == 0)
+            return given;
+        if (given.Length > 0)
+            Report($"{path}-file", $"expected nothing, because {path} is given");
+        try
+        {
+            return disk.ReadAllText(file).TrimEnd('\r', '\n');
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            Report($"{path}-file", $"expected a file that can be read: {exception.Message}");
+            return "";
+        }
     }
 
     /// <summary>on/off, yes/no or true/false.</summary>

@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Parameters;
+
 namespace AkkaKv.Settings;
 
 /// <summary>What kind of program a line of the system's log is from, by syslog's numbers.</summary>
@@ -43,15 +45,10 @@ public sealed record SyslogSettings
     /// <summary>The facility that they have there.</summary>
     public SyslogFacility Facility { get; init; } = SyslogFacility.Local0;
 
-    /// <summary>The facility as it is written in settings.</summary>
-    public string FacilityName => NameOf(Facility);
-
     internal static SyslogSettings Read(SettingsReader reader) => new()
     {
-        Enabled = reader.Switch("akkakv.log.syslog.enabled"),
-        Ident = reader.Text("akkakv.log.syslog.ident"),
-        Facility = reader.Choice("akkakv.log.syslog.facility", Array.ConvertAll(Enum.GetValues<SyslogFacility>(), facility => (NameOf(facility), facility))),
+        Enabled = reader.Get(Setting.SyslogEnabled),
+        Ident = reader.Get(Setting.SyslogIdent),
+        Facility = Enum.Parse<SyslogFacility>(reader.Get(Setting.SyslogFacility), ignoreCase: true),
     };
-
-    private static string NameOf(SyslogFacility facility) => facility.ToString().ToLowerInvariant();
 }

@@ -1,17 +1,6 @@
-using AkkaKv.Commands.Parameters;
-
 namespace AkkaKv.Settings;
 
 /// <summary>The Unix socket of a data node: <c>akkakv.gateway.unix-socket</c> and <c>unix-socket-permissions</c>.</summary>
 /// <param name="Path">The file, as written in the settings.</param>
 /// <param name="Permissions">The file's; none: as umask gives them.</param>
-public sealed record UnixSocketSettings(string Path, UnixFileMode Permissions)
-{
-    internal static UnixFileMode ReadPermissions(SettingsReader reader, string path)
-    {
-        string text = reader.Text(path);
-        if (FilePermissions.Parse(text, out int mode) is not null)
-            reader.Report(path, $"expected octal permissions such as 770, found '{text}'");
-        return (UnixFileMode)mode;
-    }
-}
+public sealed record UnixSocketSettings(string Path, UnixFileMode Permissions);

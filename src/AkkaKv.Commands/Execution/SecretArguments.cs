@@ -19,7 +19,7 @@ internal static class SecretArguments
     {
         "auth" => index >= 1,
         "acl|setuser" => index >= 2,
-        "config|set" => index >= 3 && index % 2 == 1 && ConfigTable.Find(Encoding.Latin1.GetString(request[index - 1])) is { IsPassword: true },
+        "config|set" => index >= 3 && index % 2 == 1 && ConfigTable.Find(Encoding.Latin1.GetString(request[index - 1]))?.Is(SettingTraits.Password) == true,
         "hello" => FollowsLogin(request, HelloOptionsAt, index),
         "migrate" => FollowsLogin(request, MigrateOptionsAt, index),
         _ => false,

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
@@ -12,13 +13,6 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 internal sealed class ShardSettings(CommandEngine engine)
 {
-    /// <summary>Parameters that cannot mean all nodes: their addresses, their files, their place in the order of succession.</summary>
-    private static readonly HashSet<string> OfOneNode = new(StringComparer.OrdinalIgnoreCase)
-    {
-        "replica-announce-ip", "slave-announce-ip", "replica-announce-port", "slave-announce-port", "bind-source-addr", "replica-priority", "slave-priority", "replicaof", "slaveof", "dir", "dbfilename", "logfile", "aclfile",
-        "cluster-announce-hostname", "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file", "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir",
-    };
-
     private readonly CommandRow[] _rows =
         [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"]).Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
@@ -30,7 +24,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
 
     /// <summary>The error for what a router's client cannot set for the shard, which names the node; null if it can.</summary>
-    public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && OfOneNode.Contains(parameter)
+    public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
         ? $"ERR '{parameter}' belongs to one node, and a router reaches whichever is the master (now {by.LocalAddress}); set it at the node itself"
         : null;
 

@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Parameters;
+
 namespace AkkaKv.Commands.Host;
 
 /// <summary>The process around the engine: its clocks, its addresses, and what only it can do. Called on the thread that runs the engine.</summary>
@@ -62,10 +64,10 @@ public interface IServerControl
     }
 
     /// <summary>
-    /// A setting was changed to <paramref name="value"/> by CONFIG SET and is in force for the engine; do what it means outside. Returns why it
+    /// A setting was changed by CONFIG SET and is in force for the engine; do what it means outside. Returns why it
     /// cannot be done, in which case the engine takes it back, or null.
     /// </summary>
-    string? ApplySetting(string name, string value);
+    string? ApplySetting(ConfigParameter setting);
 
     /// <summary>
     /// Every setting of one CONFIG SET was applied; do what depends on several of them together. Returns why it cannot be done, in which case the engine takes all of

@@ -17,17 +17,20 @@ public static class ClientOutputLimits
     /// <summary>What Redis says of words that are no limits of four each.</summary>
     public const string WrongCount = "Wrong number of arguments in buffer limit configuration.";
 
+    /// <summary>In HOCON it is a section, which the gateway's settings read.</summary>
+    internal static readonly SettingType<string> Type = new(Parse, text => text);
+
     private static readonly string[] Classes = ["normal", "slave", "pubsub"];
 
     /// <summary>The limit of <paramref name="clientClass"/> (<c>normal</c>, <c>slave</c> or <c>pubsub</c>) in the settings.</summary>
     public static ClientOutputLimit Of(ServerSettings settings, string clientClass)
     {
-        string[] words = settings.Held["client-output-buffer-limit"].Split(' ');
+        string[] words = settings.Get(Setting.ClientOutputBufferLimit).Split(' ');
         int index = Array.IndexOf(words, clientClass);
         return new ClientOutputLimit(Number(words[index + 1]), Number(words[index + 2]), (int)Number(words[index + 3]));
     }
 
-    internal static string? Change(ServerSettings settings, string text)
+    private static string? Parse(string text, ref string value)
     {
         string[] words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length % 4 != 0)
@@ -35,7 +38,7 @@ public static class ClientOutputLimits
             return WrongCount;
         }
 
-        string[] current = settings.Held["client-output-buffer-limit"].Split(' ');
+        string[] current = value.Split(' ');
         for (int i = 0; i < words.Length; i += 4)
         {
             string clientClass = words[i].Equals("replica", StringComparison.OrdinalIgnoreCase) ? "slave" : words[i].ToLowerInvariant();
@@ -56,7 +59,7 @@ public static class ClientOutputLimits
             current[at + 3] = seconds.ToString(CultureInfo.InvariantCulture);
         }
 
-        settings.Held["client-output-buffer-limit"] = string.Join(' ', current);
+        value = string.Join(' ', current);
         return null;
     }
 

@@ -1,178 +1,105 @@
-using System.Globalization;
-using System.Text;
-using AkkaKv.Protocol;
-
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>One parameter of CONFIG, as data: its names, how its text is read and shown, and whether it can be changed at run time.</summary>
-public sealed class ConfigParameter
+/// <summary>A row of <see cref="Setting"/> for code that handles all rows alike, and so sees their values as text.</summary>
+public abstract class ConfigParameter(string name, string? alias, string? path, SettingTraits traits)
 {
-    private readonly Func<ServerSettings, string> _show;
-    private readonly Func<ServerSettings, string, string?> _change;
-
-    internal ConfigParameter(
-        string name, string? alias, bool isFixed, Func<ServerSettings, string> show, Func<ServerSettings, string, string?> change)
-    {
-        Name = name;
-        Alias = alias;
-        IsFixed = isFixed;
-        _show = show;
-        _change = change;
-    }
-
-    /// <summary>The name.</summary>
-    public string Name { get; }
-
-    /// <summary>An older name that is shown and understood too.</summary>
-    public string? Alias { get; }
-
-    /// <summary>Whether it can only be set before the server starts.</summary>
-    public bool IsFixed { get; }
-
-    /// <summary>Whether whoever sets it could do harm outside of the server: <c>enable-protected-configs</c> says who may.</summary>
-    public bool IsProtected => Name is "dir" or "dbfilename";
-
-    /// <summary>Whether its value is several words in a configuration file, each an argument of the line.</summary>
-    public bool TakesSeveral => Name is "bind" or "save" or "client-output-buffer-limit" or "latency-tracking-info-percentiles" or "oom-score-adj-values"
-        or "shutdown-on-sigint" or "shutdown-on-sigterm" or "replicaof";
-
-    /// <summary>Whether anything here obeys it; otherwise it is only kept for clients that know it from Redis.</summary>
-    public bool HasEffect { get; private init; } = true;
-
-    /// <summary>Whether it has the same value at any time, and refuses others.</summary>
-    public bool HasOneValue { get; init; }
-
-    /// <summary>What Redis says against a value of a parameter that <see cref="HasOneValue"/> here.</summary>
-    public Func<string, string?> CheckAsRedis { get; init; } = _ => null;
-
-    /// <summary>The smallest and the largest value of a number or a size.</summary>
-    public (long Min, long Max) Limits { get; private init; } = (long.MinValue, long.MaxValue);
-
     /// <summary>What CONFIG GET shows instead of a secret that is set.</summary>
     public const string Mask = "********";
 
-    /// <summary>Whether CONFIG GET shows only that there is a value.</summary>
-    public bool IsSecret { get; init; }
+    /// <summary>The name in CONFIG and in a redis.conf.</summary>
+    public string Name => name;
 
-    /// <summary>Whether its value is a password, which no log shows.</summary>
-    public bool IsPassword => IsSecret || Name is "requirepass" or "masterauth" or "masteruser";
+    /// <summary>An older name that is shown and understood too.</summary>
+    public string? Alias => alias;
+
+    /// <summary>Its path in reference.conf; null if it has none and is set in <c>akkakv.parameters</c> by its name.</summary>
+    public string? Path => path;
+
+    /// <summary>Whether CONFIG SET changes it and something obeys it.</summary>
+    public bool IsAdjustable => !Is(SettingTraits.Fixed | SettingTraits.NoEffect);
+
+    /// <summary>How its values are written.</summary>
+    public abstract SettingType Type { get; }
+
+    /// <summary>Whether it has one of the traits.</summary>
+    public bool Is(SettingTraits any) => (traits & any) != 0;
 
     /// <summary>The value as text; CONFIG GET shows it unless it is a secret.</summary>
-    public string Show(ServerSettings settings) => _show(settings);
+    public abstract string Show(ServerSettings settings);
+
+    /// <summary>What Redis says against a value, or null.</summary>
+    public abstract string? Check(string text);
 
     /// <summary>Sets the value from text; returns what is wrong with it in Redis's words, or null.</summary>
-    public string? Change(ServerSettings settings, string value) => _change(settings, value);
+    public abstract string? Change(ServerSettings settings, string text);
 
-    /// <summary>The same parameter as one that nothing obeys.</summary>
-    internal ConfigParameter WithoutEffect() => new(Name, Alias, IsFixed, _show, _change) { HasEffect = false, HasOneValue = HasOneValue, CheckAsRedis = CheckAsRedis };
+    /// <summary>Adds the value at <see cref="Path"/> to the others, unless its type leaves the reading to the setting's section.</summary>
+    public abstract SettingValues Read(ISettingSource source, SettingValues others);
 
-    internal static ConfigParameter YesNo(
-        string name, Func<ServerSettings, bool> get, Action<ServerSettings, bool> set, string? alias = null, bool isFixed = false) =>
-        new(
-            name,
-            alias,
-            isFixed,
-            settings => get(settings) ? "yes" : "no",
-            (settings, text) =>
-            {
-                bool yes = text.Equals("yes", StringComparison.OrdinalIgnoreCase);
-                if (!yes && !text.Equals("no", StringComparison.OrdinalIgnoreCase))
-                {
-                    return "argument must be 'yes' or 'no'";
-                }
+    /// <summary>Puts a value in force.</summary>
+    internal abstract void Copy(SettingValues from, ServerSettings to);
 
-                set(settings, yes);
-                return null;
-            });
+    /// <summary>Returns an action that restores the present value.</summary>
+    internal abstract Action Remember(ServerSettings settings);
+}
 
-    internal static ConfigParameter Number(
-        string name, long min, long max, Func<ServerSettings, long> get, Action<ServerSettings, long> set, string? alias = null, bool isFixed = false) =>
-        new(
-            name,
-            alias,
-            isFixed,
-            settings => get(settings).ToString(CultureInfo.InvariantCulture),
-            (settings, text) =>
-            {
-                if (!DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long value))
-                {
-                    return "argument couldn't be parsed into an integer";
-                }
+/// <summary>A row of <see cref="Setting"/> with the type of its value.</summary>
+public sealed class Setting<T> : ConfigParameter
+    where T : notnull
+{
+    private readonly SettingType<T> _type;
+    private readonly Func<T> _default;
 
-                if (value < min || value > max)
-                {
-                    return string.Create(CultureInfo.InvariantCulture, $"argument must be between {min} and {max} inclusive");
-                }
+    internal Setting(string name, SettingType<T> type, Func<T> byDefault, string? path, SettingTraits traits, string? alias)
+        : base(name, alias, path, traits) => (_type, _default) = (type, byDefault);
 
-                set(settings, value);
-                return null;
-            })
+    /// <inheritdoc/>
+    public override SettingType Type => _type;
+
+    /// <summary>The value of an engine that was given none: Redis's default. For a node, reference.conf stands over it.</summary>
+    internal T Default => _default();
+
+    /// <summary>The property of <see cref="ServerSettings"/> that holds the value; null if it has none.</summary>
+    internal (Func<ServerSettings, T> Get, Action<ServerSettings, T> Set)? Property { get; init; }
+
+    /// <inheritdoc/>
+    public override string Show(ServerSettings settings) => _type.Show(settings.Get(this));
+
+    /// <inheritdoc/>
+    public override string? Check(string text)
+    {
+        T value = Default;
+        return _type.Parse(text, ref value);
+    }
+
+    /// <inheritdoc/>
+    public override string? Change(ServerSettings settings, string text)
+    {
+        if (Is(SettingTraits.OneValue))
         {
-            Limits = (min, max),
-        };
+            string only = _type.Show(Default);
+            return text.Equals(only, StringComparison.OrdinalIgnoreCase) ? null : Check(text) ?? $"it is always '{only}' here";
+        }
 
-    internal static ConfigParameter Memory(
-        string name, long min, Func<ServerSettings, long> get, Action<ServerSettings, long> set, string? alias = null) =>
-        new(
-            name,
-            alias,
-            isFixed: false,
-            settings => get(settings).ToString(CultureInfo.InvariantCulture),
-            (settings, text) =>
-            {
-                // Redis reads nothing as 0.
-                long value = 0;
-                if (text.Length > 0 && !MemorySize.TryParse(text, out value))
-                {
-                    return "argument must be a memory value";
-                }
-
-                if (value < min)
-                {
-                    return string.Create(CultureInfo.InvariantCulture, $"argument must be between {min} and {long.MaxValue} inclusive");
-                }
-
-                set(settings, value);
-                return null;
-            })
+        T value = settings.Get(this);
+        string? wrong = _type.Parse(text, ref value);
+        if (wrong is null)
         {
-            Limits = (min, long.MaxValue),
-        };
+            settings.Set(this, value);
+        }
 
-    internal static ConfigParameter OneOf(
-        string name, string[] words, Func<ServerSettings, string> get, Action<ServerSettings, string> set, bool isFixed = false) =>
-        new(
-            name,
-            null,
-            isFixed,
-            get,
-            (settings, text) =>
-            {
-                string? word = words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase));
-                if (word is null)
-                {
-                    return "argument(s) must be one of the following: " + string.Join(", ", words);
-                }
+        return wrong;
+    }
 
-                set(settings, word);
-                return null;
-            });
+    /// <inheritdoc/>
+    public override SettingValues Read(ISettingSource source, SettingValues others) =>
+        Path is not null && _type.Read is { } read ? others.With(this, read(source, Path)) : others;
 
-    internal static ConfigParameter FreeText(
-        string name, Func<ServerSettings, string> get, Action<ServerSettings, string> set, bool isFixed = false, Func<string, string?>? check = null) =>
-        new(
-            name,
-            null,
-            isFixed,
-            get,
-            (settings, text) =>
-            {
-                if (check?.Invoke(text) is { } wrong)
-                {
-                    return wrong;
-                }
+    internal override void Copy(SettingValues from, ServerSettings to) => to.Set(this, from.Get(this));
 
-                set(settings, text);
-                return null;
-            });
+    internal override Action Remember(ServerSettings settings)
+    {
+        T value = settings.Get(this);
+        return () => settings.Set(this, value);
+    }
 }

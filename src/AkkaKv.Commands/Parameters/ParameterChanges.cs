@@ -27,12 +27,13 @@ internal static class ParameterChanges
             }
 
             // The old and the new name of one parameter may stand together, as in Redis: the last one holds.
-            if (parameter.IsFixed || !names.Add(name))
+            bool isFixed = parameter.Is(SettingTraits.Fixed);
+            if (isFixed || !names.Add(name))
             {
-                return new ParameterProblem(name, parameter.IsFixed ? "can't set immutable config" : "duplicate parameter");
+                return new ParameterProblem(name, isFixed ? "can't set immutable config" : "duplicate parameter");
             }
 
-            if (parameter.IsProtected && !engine.Settings.ProtectedConfigs.Allows(session))
+            if (parameter.Is(SettingTraits.Protected) && !engine.Settings.ProtectedConfigs.Allows(session))
             {
                 return new ParameterProblem(name, "can't set protected config");
             }
@@ -40,30 +41,30 @@ internal static class ParameterChanges
             parameters.Add(parameter);
         }
 
-        string[] before = [.. parameters.Select(parameter => parameter.Show(engine.Settings))];
+        Action[] restore = [.. parameters.Select(parameter => parameter.Remember(engine.Settings))];
         for (int i = 0; i < parameters.Count; i++)
         {
-            if (Change(engine, parameters[i], values[i].Value, before[i]) is { } wrong)
+            if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)
             {
-                TakeBack(engine, parameters, before, i);
+                TakeBack(engine, parameters, restore, i);
                 return new ParameterProblem(values[i].Name, wrong);
             }
         }
 
         if (engine.Server.EndSettings() is { } problem)
         {
-            TakeBack(engine, parameters, before, parameters.Count);
+            TakeBack(engine, parameters, restore, parameters.Count);
             engine.Server.EndSettings();
             return new ParameterProblem(values[^1].Name, problem);
         }
 
         // Not before: what the default user had, passwords of ACL SETUSER among it, could not be taken back by the parameter's old value.
-        if (parameters.Exists(parameter => parameter.Name == "requirepass"))
+        if (parameters.Contains(Setting.RequirePass))
         {
             engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
         }
 
-        if (parameters.Exists(parameter => parameter.Name is "maxmemory" or "maxmemory-policy"))
+        if (parameters.Contains(Setting.MaxMemory) || parameters.Contains(Setting.MaxMemoryPolicy))
         {
             engine.MemoryLimit.LimitChanged();
         }
@@ -75,28 +76,28 @@ internal static class ParameterChanges
     private static bool IsSettledAnyway(CommandEngine engine, string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
 
-    private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, string before)
+    private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, Action restore)
     {
         if (parameter.Change(engine.Settings, value) is { } wrong)
         {
             return wrong;
         }
 
-        string? refusal = engine.Server.ApplySetting(parameter.Name, parameter.Show(engine.Settings));
+        string? refusal = engine.Server.ApplySetting(parameter);
         if (refusal is not null)
         {
-            parameter.Change(engine.Settings, before);
+            restore();
         }
 
         return refusal;
     }
 
-    private static void TakeBack(CommandEngine engine, List<ConfigParameter> parameters, string[] before, int count)
+    private static void TakeBack(CommandEngine engine, List<ConfigParameter> parameters, Action[] restore, int count)
     {
         for (int i = 0; i < count; i++)
         {
-            parameters[i].Change(engine.Settings, before[i]);
-            engine.Server.ApplySetting(parameters[i].Name, before[i]);
+            restore[i]();
+            engine.Server.ApplySetting(parameters[i]);
         }
     }
 }

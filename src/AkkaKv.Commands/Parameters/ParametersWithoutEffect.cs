@@ -1,4 +1,5 @@
-using static AkkaKv.Commands.Parameters.HeldParameters;
+using static AkkaKv.Commands.Parameters.SettingTraits;
+using static AkkaKv.Commands.Parameters.SettingTypes;
 
 namespace AkkaKv.Commands.Parameters;
 
@@ -8,80 +9,76 @@ namespace AkkaKv.Commands.Parameters;
 /// </summary>
 internal static class ParametersWithoutEffect
 {
-    private const int PortMax = 65535;
     private const int ScoreMax = 2000;
 
-    private static readonly (ConfigParameter Parameter, string Value)[] Table =
+    public static readonly ConfigParameter[] All =
     [
         // How Redis does what is done otherwise here, with the same result.
-        (HeldYesNo("activerehashing"), "yes"),
-        (HeldNumber("active-defrag-max-scan-fields", 1, long.MaxValue), "1000"),
-        (HeldYesNo("aof-rewrite-incremental-fsync"), "yes"),
-        (HeldYesNo("aof-use-rdb-preamble"), "yes"),
-        (HeldYesNo("dynamic-hz"), "yes"),
-        (HeldYesNo("jemalloc-bg-thread"), "yes"),
-        (HeldYesNo("lazyfree-lazy-server-del"), "no"),
-        (HeldNumber("list-compress-depth", 0, int.MaxValue), "0"),
-        (HeldOneOf("propagation-error-behavior", ["ignore", "panic", "panic-on-replicas"]), "ignore"),
-        (HeldYesNo("rdb-del-sync-files"), "no"),
-        (HeldYesNo("rdb-save-incremental-fsync"), "yes"),
-        (HeldYesNo("repl-disable-tcp-nodelay"), "no"),
-        (HeldYesNo("repl-diskless-sync"), "yes"),
-        (HeldYesNo("replica-lazy-flush", alias: "slave-lazy-flush"), "yes"),
-        (HeldOneOf("sanitize-dump-payload", ["no", "yes", "clients"]), "yes"),
+        Row("activerehashing", YesNo, true),
+        Row("active-defrag-max-scan-fields", Number(1), 1000),
+        Row("aof-rewrite-incremental-fsync", YesNo, true),
+        Row("aof-use-rdb-preamble", YesNo, true),
+        Row("dynamic-hz", YesNo, true),
+        Row("jemalloc-bg-thread", YesNo, true),
+        Row("lazyfree-lazy-server-del", YesNo, false),
+        Row("list-compress-depth", Whole(0), 0),
+        Row("propagation-error-behavior", Word("ignore", "panic", "panic-on-replicas"), "ignore"),
+        Row("rdb-del-sync-files", YesNo, false),
+        Row("rdb-save-incremental-fsync", YesNo, true),
+        Row("repl-disable-tcp-nodelay", YesNo, false),
+        Row("repl-diskless-sync", YesNo, true),
+        Row("replica-lazy-flush", YesNo, true, alias: "slave-lazy-flush"),
+        Row("sanitize-dump-payload", Word("no", "yes", "clients"), "yes"),
 
         // What a process of Redis says and shows.
-        (HeldYesNo("crash-log-enabled"), "no"),
-        (HeldYesNo("crash-memcheck-enabled"), "no"),
-        (Held("ignore-warnings"), ""),
-        (HeldText("proc-title-template", ProcessTitle.Check), "{title} {listen-addr} {server-mode}"),
+        Row("crash-log-enabled", YesNo, false),
+        Row("crash-memcheck-enabled", YesNo, false),
+        Row("ignore-warnings", AnyText, "", EmptyIsValue),
+        Row("proc-title-template", CheckedText(ProcessTitle.Check), "{title} {listen-addr} {server-mode}", EmptyIsValue),
 
         // How Redis Cluster finds its nodes and moves them. Here that is decided by the sentinels.
-        (HeldYesNo("cluster-allow-replica-migration"), "yes"),
-        (HeldNumber("cluster-announce-bus-port", 0, PortMax), "0"),
-        (Held("cluster-announce-ip"), ""),
-        (HeldNumber("cluster-announce-port", 0, PortMax), "0"),
-        (HeldNumber("cluster-announce-tls-port", 0, PortMax), "0"),
-        (HeldMemory("cluster-link-sendbuf-limit", 0), "0"),
-        (HeldNumber("cluster-migration-barrier", 0, int.MaxValue), "1"),
-        (HeldNumber("cluster-replica-validity-factor", 0, int.MaxValue, alias: "cluster-slave-validity-factor"), "10"),
+        Row("cluster-allow-replica-migration", YesNo, true),
+        Row("cluster-announce-bus-port", PortNumber, 0),
+        Row("cluster-announce-ip", AnyText, ""),
+        Row("cluster-announce-port", PortNumber, 0),
+        Row("cluster-announce-tls-port", PortNumber, 0),
+        Row("cluster-link-sendbuf-limit", Size(0), 0),
+        Row("cluster-migration-barrier", Whole(0), 1),
+        Row("cluster-replica-validity-factor", Whole(0), 10, alias: "cluster-slave-validity-factor"),
 
         // What Redis lets change and is always so here.
-        (Always(HeldYesNo("aof-disable-auto-gc")), "no"),
-        (Always(HeldOneOf("oom-score-adj", ["no", "yes", "relative", "absolute"])), "no"),
-        (Always(HeldText("oom-score-adj-values", CheckScores)), "0 200 800"),
-        (Always(HeldOneOf("repl-diskless-load", ["disabled", "on-empty-db", "swapdb"])), "swapdb"),
-        (Always(HeldYesNo("replica-ignore-disk-write-errors")), "yes"),
-        (Always(HeldYesNo("tls-cluster")), "no"),
-        (Always(Held("tls-dh-params-file")), ""),
-        (Always(HeldYesNo("tls-prefer-server-ciphers")), "no"),
-        (Always(HeldNumber("tls-session-cache-size", 0, int.MaxValue)), "20480"),
-        (Always(HeldNumber("tls-session-cache-timeout", 0, int.MaxValue)), "300"),
+        Row("aof-disable-auto-gc", YesNo, false, OneValue),
+        Row("oom-score-adj", Word("no", "yes", "relative", "absolute"), "no", OneValue),
+        Row("oom-score-adj-values", CheckedText(CheckScores), "0 200 800", OneValue | SeveralWords),
+        Row("repl-diskless-load", Word("disabled", "on-empty-db", "swapdb"), "swapdb", OneValue),
+        Row("replica-ignore-disk-write-errors", YesNo, true, OneValue),
+        Row("tls-cluster", YesNo, false, OneValue),
+        Row("tls-dh-params-file", AnyText, "", OneValue),
+        Row("tls-prefer-server-ciphers", YesNo, false, OneValue),
+        Row("tls-session-cache-size", Whole(0), 20480, OneValue),
+        Row("tls-session-cache-timeout", Whole(0), 300, OneValue),
 
         // What Redis only reads at its start.
-        (HeldYesNo("always-show-logo", isFixed: true), "no"),
-        (Held("aof_rewrite_cpulist", isFixed: true), ""),
-        (Held("bgsave_cpulist", isFixed: true), ""),
-        (Held("bio_cpulist", isFixed: true), ""),
-        (Held("cluster-config-file", isFixed: true), "nodes.conf"),
-        (HeldNumber("cluster-port", 0, PortMax, isFixed: true), "0"),
-        (HeldYesNo("daemonize", isFixed: true), "no"),
-        (HeldYesNo("disable-thp", isFixed: true), "no"),
-        (HeldOneOf("enable-module-command", ["no", "yes", "local"], isFixed: true), "no"),
-        (HeldNumber("io-threads", 1, 128, isFixed: true), "1"),
-        (HeldYesNo("io-threads-do-reads", isFixed: true), "no"),
-        (Held("pidfile", isFixed: true), ""),
-        (Held("server_cpulist", isFixed: true), ""),
-        (HeldYesNo("set-proc-title", isFixed: true), "no"),
-        (HeldNumber("socket-mark-id", 0, uint.MaxValue, isFixed: true), "0"),
-        (HeldOneOf("supervised", ["upstart", "systemd", "auto", "no"], isFixed: true), "no"),
+        Row("always-show-logo", YesNo, false, Fixed),
+        Row("aof_rewrite_cpulist", AnyText, "", Fixed),
+        Row("bgsave_cpulist", AnyText, "", Fixed),
+        Row("bio_cpulist", AnyText, "", Fixed),
+        Row("cluster-config-file", AnyText, "nodes.conf", Fixed | EmptyIsValue),
+        Row("cluster-port", PortNumber, 0, Fixed),
+        Row("daemonize", YesNo, false, Fixed),
+        Row("disable-thp", YesNo, false, Fixed),
+        Row("enable-module-command", Word("no", "yes", "local"), "no", Fixed),
+        Row("io-threads", Whole(1, 128), 1, Fixed),
+        Row("io-threads-do-reads", YesNo, false, Fixed),
+        Row("pidfile", AnyText, "", Fixed),
+        Row("server_cpulist", AnyText, "", Fixed),
+        Row("set-proc-title", YesNo, false, Fixed),
+        Row("socket-mark-id", Number(0, uint.MaxValue), 0, Fixed),
+        Row("supervised", Word("upstart", "systemd", "auto", "no"), "no", Fixed),
     ];
 
-    /// <summary>The parameters.</summary>
-    public static IEnumerable<ConfigParameter> All => Table.Select(row => row.Parameter.WithoutEffect());
-
-    /// <summary>Their values at the start, by name.</summary>
-    public static IEnumerable<KeyValuePair<string, string>> Values => Table.Select(row => KeyValuePair.Create(row.Parameter.Name, row.Value));
+    private static Setting<T> Row<T>(string name, SettingType<T> type, T value, SettingTraits traits = None, string? alias = null)
+        where T : notnull => new(name, type, () => value, null, traits | NoEffect, alias);
 
     private static string? CheckScores(string text)
     {
@@ -90,17 +87,4 @@ internal static class ParametersWithoutEffect
             : scores.All(score => int.TryParse(score, out int value) && value is >= -ScoreMax and <= ScoreMax) ? null
             : $"Invalid oom-score-adj-values, elements must be between -{ScoreMax} and {ScoreMax}.";
     }
-
-    /// <summary>A parameter that can only be set to the value that it has; what Redis would not take at all is refused as there.</summary>
-    private static ConfigParameter Always(ConfigParameter ofRedis) =>
-        new(
-            ofRedis.Name,
-            null,
-            isFixed: false,
-            s => s.Held[ofRedis.Name],
-            (s, v) => v.Equals(s.Held[ofRedis.Name], StringComparison.OrdinalIgnoreCase) ? null : ofRedis.Change(new ServerSettings(), v) ?? $"it is always '{s.Held[ofRedis.Name]}' here")
-        {
-            HasOneValue = true,
-            CheckAsRedis = v => ofRedis.Change(new ServerSettings(), v),
-        };
 }

@@ -5,11 +5,14 @@ using AkkaKv.Keyspace.Values;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// The settings that the engine itself obeys, in typed form. CONFIG reads and writes them through <see cref="ConfigTable"/>, under Redis's names and
-/// with Redis's defaults; the host fills them before the engine starts.
+/// The values that are in force on a server. Every one can be read by its row of <see cref="Setting"/>; those that the engine needs while it serves commands are
+/// plain properties, too, with Redis's defaults. The host fills them before the engine starts.
 /// </summary>
-public sealed class ServerSettings
+public sealed class ServerSettings : ISettingValues
 {
+    /// <summary>The values that have no property. Replaced as a whole, so that any thread may read them.</summary>
+    private volatile SettingValues _others = SettingValues.Defaults;
+
     /// <summary><c>requirepass</c>: the password of the default user; empty: none is asked for.</summary>
     public string RequirePass { get; set; } = "";
 
@@ -211,6 +214,17 @@ public sealed class ServerSettings
     /// <summary>DEBUG SET-DISABLE-DENY-SCRIPTS: whether scripts may call commands that are not allowed in them.</summary>
     public bool AllowsDeniedInScripts { get; set; }
 
-    /// <summary>The values of parameters that only the host obeys, by name, in CONFIG GET's form. The host overwrites the defaults before the engine starts.</summary>
-    public Dictionary<string, string> Held { get; } = ConfigTable.HeldDefaults();
+    /// <inheritdoc/>
+    public T Get<T>(Setting<T> setting)
+        where T : notnull => setting.Property is { } property ? property.Get(this) : _others.Get(setting);
+
+    /// <summary>Changes the value of a row, without a check and without its <see cref="SettingEffects"/>.</summary>
+    public void Set<T>(Setting<T> setting, T value)
+        where T : notnull
+    {
+        if (setting.Property is { } property)
+            property.Set(this, value);
+        else
+            _others = _others.With(setting, value);
+    }
 }

@@ -5,7 +5,9 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>The <c>shutdown-on-sigterm</c> and <c>shutdown-on-sigint</c> parameters: what a signal to end means, in the words of SHUTDOWN.</summary>
 public static class ShutdownOnSignal
 {
-    private const string Default = "default";
+    internal const string Default = "default";
+
+    internal static readonly SettingType<string> Type = new(Parse, text => text);
 
     /// <summary>In the order in which CONFIG GET shows them.</summary>
     private static readonly string[] Words = [Default, "save", "nosave", "now", "force"];
@@ -15,16 +17,14 @@ public static class ShutdownOnSignal
     /// <param name="isInterrupt">SIGINT; else SIGTERM.</param>
     public static ShutdownOptions Of(ServerSettings settings, bool isInterrupt)
     {
-        string[] words = settings.Held[isInterrupt ? "shutdown-on-sigint" : "shutdown-on-sigterm"].Split(' ');
+        string[] words = settings.Get(isInterrupt ? Setting.ShutdownOnSigint : Setting.ShutdownOnSigterm).Split(' ');
         bool? save = words.Contains("save") ? true : words.Contains("nosave") ? false : null;
         return new ShutdownOptions(save, words.Contains("now"), words.Contains("force"), Abort: false);
     }
 
-    internal static ConfigParameter Parameter(string name) => new(name, null, isFixed: false, s => s.Held[name], (s, v) => Change(s, name, v));
-
-    private static string? Change(ServerSettings settings, string name, string value)
+    private static string? Parse(string text, ref string value)
     {
-        string[] words = value.ToLowerInvariant().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] words = text.ToLowerInvariant().Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0 || words.Except(Words).Any())
         {
             return "argument(s) must be one of the following: " + string.Join(", ", Words);
@@ -36,7 +36,7 @@ public static class ShutdownOnSignal
         }
 
         string[] meant = [.. Words.Intersect(words).Except([Default])];
-        settings.Held[name] = meant.Length == 0 ? Default : string.Join(' ', meant);
+        value = meant.Length == 0 ? Default : string.Join(' ', meant);
         return null;
     }
 }

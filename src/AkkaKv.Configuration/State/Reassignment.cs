@@ -19,7 +19,7 @@ internal static class Reassignment
 
         if (outcome.PlaceChange is not { } change)
             return null;
-        new PlaceFile(disk, settings.StateDirectory).Change(change.Place, settings.Persistence);
+        new PlaceFile(disk, settings.StateDirectory).Change(change.Place, settings.Values);
 
         // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has removed. A voter stays, because the cluster needs its sentinels.
         if (change is { Place: null, IsWanted: true } && settings.Membership is { IsVoter: false } left)
@@ -32,7 +32,7 @@ internal static class Reassignment
     {
         if (settings.Membership is not { FirstPlace: { } place } member)
             return false;
-        new PlaceFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Persistence);
+        new PlaceFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Values);
         (member with { FirstPlace = null }).Write(disk, member.Path);
         return true;
     }

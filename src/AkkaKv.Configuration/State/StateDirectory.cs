@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Persistence.Files;
@@ -126,7 +127,7 @@ internal sealed class StateDirectory : IDisposable
         {
             return Lock(machine, Path.Combine(settings.DataDir, HiddenLockName), LookTimeMax);
         }
-        catch (IOException e) when (IsHeld(e) && !settings.Persistence.AppendOnly)
+        catch (IOException e) when (IsHeld(e) && !settings.Get(Setting.AppendOnly))
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 
@@ -10,15 +11,15 @@ internal static class StateFiles
     public static IReadOnlyList<string> Data(IDisk disk, string directory, NodeSettings settings)
     {
         var found = new List<string>();
-        if (disk.FileExists(Path.Combine(directory, settings.Persistence.FileName)))
-            found.Add(settings.Persistence.FileName);
-        var appendOnly = Path.Combine(directory, settings.Persistence.AppendDirectoryName);
+        if (disk.FileExists(Path.Combine(directory, settings.Get(Setting.DbFileName))))
+            found.Add(settings.Get(Setting.DbFileName));
+        var appendOnly = Path.Combine(directory, settings.Get(Setting.AppendDirName));
         if (disk.DirectoryExists(appendOnly) && disk.ListFiles(appendOnly).Any(path => path.EndsWith(".manifest", StringComparison.Ordinal)))
-            found.Add(settings.Persistence.AppendDirectoryName);
+            found.Add(settings.Get(Setting.AppendDirName));
 
         // A Redis before 7 has its append-only file here.
-        if (disk.FileExists(Path.Combine(directory, settings.Persistence.AppendFileName)))
-            found.Add(settings.Persistence.AppendFileName);
+        if (disk.FileExists(Path.Combine(directory, settings.Get(Setting.AppendFileName))))
+            found.Add(settings.Get(Setting.AppendFileName));
         return found;
     }
 

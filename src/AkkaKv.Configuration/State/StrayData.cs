@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
@@ -40,7 +41,7 @@ internal static class StrayData
         if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
         {
             // What is loaded comes first: if this is interrupted, the next start finds it there.
-            Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Persistence.FileName == settings.Persistence.AppendOnly));
+            Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Get(Setting.DbFileName) == settings.Get(Setting.AppendOnly)));
             NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
             own = given;
         }
@@ -51,7 +52,7 @@ internal static class StrayData
 
         if (own.Count == 0 && others.Length > 0)
             NodeLog.DataOfOthers(log, directory, settings.DataDir, string.Join(", ", others));
-        if (!settings.Persistence.AppendOnly && own.Any(name => name != settings.Persistence.FileName))
+        if (!settings.Get(Setting.AppendOnly) && own.Any(name => name != settings.Get(Setting.DbFileName)))
             NodeLog.AppendOnlyNotLoaded(log, directory);
     }
 

@@ -16,10 +16,6 @@ public enum TlsClientAuth
 /// <summary>Certificates and rules of TLS, for all ports and links of the process: <c>akkakv.tls</c>. Files are PEM.</summary>
 public sealed record TlsSettings
 {
-    /// <summary>The names of <see cref="TlsClientAuth"/> in settings.</summary>
-    public static readonly (string Word, TlsClientAuth Value)[] ClientAuthWords =
-        [("yes", TlsClientAuth.Yes), ("no", TlsClientAuth.No), ("optional", TlsClientAuth.Optional)];
-
     /// <summary>The certificate that this process shows, with the intermediate ones behind it; empty: none.</summary>
     public string CertFile { get; init; } = "";
 

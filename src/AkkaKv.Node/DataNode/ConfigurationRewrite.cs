@@ -56,7 +56,7 @@ internal sealed class ConfigurationRewrite
     {
         var changed = Kept()
             .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasKept(parameter))
-            .SelectMany(parameter => RedisParameters.ToSettings(parameter.Name, parameter.Show(_engine.Settings)))
+            .SelectMany(parameter => RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings)))
             .Select(setting => (setting.Path, Text: (string?)setting.Text))
             .Concat(ChangedUsers())
             .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.MarkOfDeclared(setting.Path)))
@@ -70,17 +70,17 @@ internal sealed class ConfigurationRewrite
     /// What can change at run time. Whom a node follows is the sentinels' knowledge in a cluster, and its own otherwise.
     /// </summary>
     private IEnumerable<ConfigParameter> Kept() =>
-        ConfigTable.All.Where(parameter => parameter.Name == "replicaof" ? !_settings.Cluster.Enabled : parameter is { IsFixed: false, HasEffect: true });
+        ConfigTable.All.Where(parameter => parameter == Setting.ReplicaOf ? !_settings.Cluster.Enabled : parameter.IsAdjustable);
 
     private bool WasKept(ConfigParameter parameter) =>
-        RedisParameters.ToSettings(parameter.Name, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
+        RedisParameters.ToSettings(parameter, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
 
     /// <summary>All users once one of them has changed; those that are gone without a text. A file of users is kept by ACL SAVE.</summary>
     private IEnumerable<(string Path, string? Text)> ChangedUsers()
     {
         var lines = _engine.Definitions.GetUserLines();
         var wereKept = _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
-        if (_settings.Gateway.AclFile.Length > 0 || (lines == _usersAtStart && !wereKept))
+        if (_settings.Get(Setting.AclFile).Length > 0 || (lines == _usersAtStart && !wereKept))
             return [];
         var users = lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(' ', 3))

@@ -1,4 +1,5 @@
 using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Node.Moves;
 using AkkaKv.Node.ReplicaLinks;
@@ -25,14 +26,14 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
         _disk = machine.Disk;
 
-        var store = new Store(settings.Keyspace.Databases, settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64())
+        var store = new Store(settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64())
         {
             FreesElsewhere = memory => machine.Workers.Run(memory.Dispose),
         };
         var saving = new SavingContext(this, machine, context.Shell.Keyspace, log);
-        Replication = new ReplicationController(settings, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
-        Persistence = new NodePersistence(saving, settings.Persistence, settings.StateDirectory);
-        Aof = new NodeAof(saving, settings.Persistence, settings.StateDirectory, new CommitGate(machine.Clock, Replication.Quorum));
+        Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
+        Persistence = new NodePersistence(saving, settings.Values, settings.StateDirectory);
+        Aof = new NodeAof(saving, settings.Values, settings.StateDirectory, new CommitGate(machine.Clock, Replication.Quorum));
         Streams = new WriteStreams(Replication, Aof);
         var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, this);
 

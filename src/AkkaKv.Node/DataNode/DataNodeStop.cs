@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
@@ -113,7 +112,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     {
         if (IsStopped && replication.LeavesBehind)
         {
-            _replicasDeadline ??= context.MonotonicMs + (1000 * long.Parse(engine.Settings.Held["shutdown-timeout"], CultureInfo.InvariantCulture));
+            _replicasDeadline ??= context.MonotonicMs + (long)engine.Settings.Get(Setting.ShutdownTimeout).TotalMilliseconds;
             if (context.MonotonicMs < _replicasDeadline)
             {
                 context.Later(PollMs, () => AnswerAfterReplicas(answer, asker));

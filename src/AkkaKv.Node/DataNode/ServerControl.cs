@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Gateway;
@@ -86,7 +87,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public string? LoadAof() => parts.Startup.Reload();
 
     /// <inheritdoc/>
-    public string? ApplySetting(string name, string value) => parts.Settings.Change(name, value);
+    public string? ApplySetting(ConfigParameter setting) => parts.Settings.Change(setting);
 
     /// <inheritdoc/>
     public string? EndSettings() => parts.Settings.EndChanges();

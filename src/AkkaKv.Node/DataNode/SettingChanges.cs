@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.ReplicaLinks;
@@ -12,6 +11,7 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class SettingChanges(
     DataNodeContext context, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
 {
+    private readonly SettingEffects _effects = new(turn.Engine.Settings);
     private ConfigurationRewrite? _rewrite;
 
     private ServerSettings InForce => turn.Engine.Settings;
@@ -19,17 +19,24 @@ internal sealed class SettingChanges(
     /// <summary>Applies the parameters that the node was started with. CONFIG REWRITE keeps what changes after that.</summary>
     public void Start()
     {
-        foreach (var (name, value) in context.Settings.Parameters)
-            Apply(name, value);
+        AddEffects();
+        aof.AddEffects(_effects);
+        persistence.AddEffects(_effects);
+        replication.AddEffects(_effects);
+        foreach (var (name, _) in context.Settings.Parameters)
+            _effects.Apply(ConfigTable.Find(name)!);
         _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine);
     }
 
     /// <summary>CONFIG SET has changed a parameter. Returns why that cannot be, or null.</summary>
-    public string? Change(string name, string value) =>
-        name == "maxclients" ? OpenFileLimit.Refuse(context.Machine.Process, int.Parse(value, CultureInfo.InvariantCulture)) : Apply(name, value);
+    public string? Change(ConfigParameter setting)
+    {
+        tls.Touch(setting);
+        return _effects.Apply(setting);
+    }
 
     /// <summary>One CONFIG SET has changed all of its parameters. Returns why they cannot hold together, or null.</summary>
-    public string? EndChanges() => tls.Apply(InForce.Held);
+    public string? EndChanges() => tls.Apply(InForce);
 
     /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>
     public string? Rewrite() => _rewrite?.Rewrite();
@@ -37,28 +44,19 @@ internal sealed class SettingChanges(
     /// <summary>Starts the cron at the rate that <c>hz</c> gives.</summary>
     public void StartCron() => context.Shell.SetCronInterval(TimeSpan.FromSeconds(1.0 / InForce.Hz));
 
-    private string? Apply(string name, string value)
+    private void AddEffects()
     {
-        if (tls.Touch(name))
-            return null;
-        switch (name)
+        _effects.OnOrRefuse(Setting.MaxClients, _ => OpenFileLimit.Refuse(context.Machine.Process, InForce.MaxClients));
+        _effects.On(Setting.Hz, _ => StartCron());
+        _effects.On(Setting.LogLevel, level =>
+            context.Shell.SetLogLevel(level switch { "debug" or "verbose" => LogThreshold.Debug, "notice" => LogThreshold.Info, _ => LogThreshold.Warning }));
+        _effects.On(Setting.ClientOutputBufferLimit, _ =>
         {
-            case "client-output-buffer-limit":
-                turn.Limits.Read(InForce);
-                turn.Lagging.AddAll(turn);
-                replication.ApplyOutputLimit(ClientOutputLimits.Of(InForce, "slave"));
-                return null;
-            case "cluster-node-timeout" when context.Settings.HasShards:
-                status.NodeTimeoutMs = long.Parse(value, CultureInfo.InvariantCulture);
-                return null;
-            case "hz":
-                StartCron();
-                return null;
-            case "loglevel":
-                context.Shell.SetLogLevel(value switch { "debug" or "verbose" => LogThreshold.Debug, "notice" => LogThreshold.Info, _ => LogThreshold.Warning });
-                return null;
-            default:
-                return aof.TryApply(name, value, out var error) ? error : persistence.ApplySetting(name, value) ?? replication.ApplySetting(name, value);
-        }
+            turn.Limits.Read(InForce);
+            turn.Lagging.AddAll(turn);
+            replication.ApplyOutputLimit(ClientOutputLimits.Of(InForce, "slave"));
+        });
+        if (context.Settings.HasShards)
+            _effects.On(Setting.ClusterNodeTimeoutMs, timeout => status.NodeTimeoutMs = timeout);
     }
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.ReplicaLinks;
@@ -49,7 +50,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
         {
             MayDiffer = replication.MayDiffer,
             Quorum = replication.Quorum.Report?.ToString() ?? "",
-            Hostname = engine.Settings.Held["cluster-announce-hostname"],
+            Hostname = engine.Settings.Get(Setting.ClusterAnnounceHostname),
             NodeTimeoutMs = NodeTimeoutMs,
         };
     }

@@ -27,9 +27,9 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         try
         {
             if (settings.HasTcpPort)
-                _tcp = network.Listen(settings.Host, settings.Port, settings.TlsPort, settings.Backlog, tls, OnAccepted);
+                _tcp = network.Listen(settings.Host, settings.Port, settings.TlsPort, inForce.Get(Setting.TcpBacklog), tls, OnAccepted);
             if (settings.UnixSocket is { } unix)
-                _unix = network.ListenUnix(unix.Path, unix.Permissions, settings.Backlog, OnAccepted);
+                _unix = network.ListenUnix(unix.Path, unix.Permissions, inForce.Get(Setting.TcpBacklog), OnAccepted);
         }
         catch
         {

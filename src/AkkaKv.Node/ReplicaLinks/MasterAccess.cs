@@ -1,39 +1,35 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>How this node connects to a master and introduces itself there. Used on the keyspace's turn, except <see cref="OutgoingTls"/> and <see cref="Credentials"/>.</summary>
-internal sealed class MasterAccess(ReplicationSettings settings, GatewaySettings gateway, TlsContext tls, ClusterGuard guard, IRandomSource random)
+internal sealed class MasterAccess(NodeSettings settings, ServerSettings inForce, TlsContext tls, ClusterGuard guard, IRandomSource random)
 {
-    private volatile ReplicationSettings _settings = settings;
-    private GatewaySettings _gateway = gateway;
+    private GatewaySettings _gateway = settings.Gateway;
 
-    /// <summary>The settings, with the changes of CONFIG SET.</summary>
-    public ReplicationSettings Settings
-    {
-        get => _settings;
-        set => _settings = value;
-    }
+    /// <summary>The master that the configuration names; null: none.</summary>
+    public HostPort? ConfiguredMaster { get; } = settings.Replication.ReplicaOf;
 
     /// <summary>The master that an operator has named. It may belong to another cluster, as when data are copied from one to the other.</summary>
     public (string Host, int Port)? ChosenByOperator { get; set; }
 
     /// <summary>The certificates for connections to other servers (tls-replication); null: no TLS.</summary>
-    public TlsContext? OutgoingTls => _settings.Tls ? tls : null;
+    public TlsContext? OutgoingTls => inForce.Get(Setting.TlsReplication) ? tls : null;
 
     /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
-    public (string User, string Password) Credentials => (_settings.MasterUser, _settings.MasterPassword);
+    public (string User, string Password) Credentials => (inForce.Get(Setting.MasterUser), inForce.Get(Setting.MasterPassword));
 
     /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
     public string? UseTls(bool isOn)
     {
         if (isOn && !tls.Settings.TrustsSomebody)
             return "Unable to update TLS configuration: no authority is given that the master could be verified by (tls-ca-cert-file)";
-        _settings = _settings with { Tls = isOn };
         _gateway = _gateway with { TellsTlsPort = isOn };
         return null;
     }
@@ -47,9 +43,9 @@ internal sealed class MasterAccess(ReplicationSettings settings, GatewaySettings
             host,
             port,
             _gateway.ReachablePort,
-            User: _settings.MasterUser,
-            Password: _settings.MasterPassword,
-            TimeoutMs: (long)_settings.Timeout.TotalMilliseconds,
+            User: inForce.Get(Setting.MasterUser),
+            Password: inForce.Get(Setting.MasterPassword),
+            TimeoutMs: (long)inForce.Get(Setting.ReplTimeout).TotalMilliseconds,
             RetrySpread: random.NextDouble() / 2,
             Takeover: takeover));
     }
@@ -58,8 +54,8 @@ internal sealed class MasterAccess(ReplicationSettings settings, GatewaySettings
     public UpstreamSettings Introduce(UpstreamSettings link) => link with
     {
         ClusterId = ChosenByOperator is null ? guard.ClusterId : "",
-        SourceAddress = _settings.SourceAddress,
-        ListeningPort = _settings.AnnouncePort != 0 ? _settings.AnnouncePort : _gateway.ReachablePort,
-        AnnouncedAddress = _settings.AnnounceHost.Length > 0 ? _settings.AnnounceHost : _gateway.AnnounceHost,
+        SourceAddress = inForce.Get(Setting.SourceAddress),
+        ListeningPort = inForce.Get(Setting.ReplicaAnnouncePort) is not 0 and var port ? port : _gateway.ReachablePort,
+        AnnouncedAddress = inForce.Get(Setting.ReplicaAnnounceHost) is { Length: > 0 } host ? host : _gateway.AnnounceHost,
     };
 }

@@ -35,22 +35,23 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly ReplicationParameters _parameters;
 
     /// <param name="settings">The node's settings.</param>
+    /// <param name="inForce">The same with the changes of CONFIG SET.</param>
     /// <param name="tls">The certificates of the node's links.</param>
     /// <param name="traffic">Counts the node's bytes, those from its master included.</param>
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
     /// <param name="context">The node.</param>
     /// <param name="listener">Hears of what happens.</param>
-    public ReplicationController(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Fence? fence, ReplicationContext context, IReplicationListener listener)
+    public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, Fence? fence, ReplicationContext context, IReplicationListener listener)
     {
         (_context, _listener, _fence, _fromMaster) = (context, listener, fence, new TrafficCounters(traffic));
-        var (replication, output) = (settings.Replication, settings.Gateway.ReplicaOutput);
+        var output = settings.Gateway.ReplicaOutput;
         var links = new ReplicaSettings(
-            TimeoutMs: (long)replication.Timeout.TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes, LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
-        var fullSync = new FullSyncSettings(DelayMs: (long)replication.FullSyncDelay.TotalMilliseconds, ReplicasMax: replication.FullSyncReplicas, KeptMax: output.HardBytes);
-        var upkeep = new StreamUpkeep((long)replication.PingPeriod.TotalMilliseconds);
+            TimeoutMs: (long)settings.Get(Setting.ReplTimeout).TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes, LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
+        var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds, ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
+        var upkeep = new StreamUpkeep((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
         _guard = new ClusterGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
-        _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = replication.BacklogSize }, context.NewId());
-        _access = new MasterAccess(replication, settings.Gateway, tls, _guard, context.Machine.Random);
+        _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
+        _access = new MasterAccess(settings, inForce, tls, _guard, context.Machine.Random);
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
         _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot);
         _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
@@ -230,8 +231,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The same for the append-only file, which notes it only in a shard with a quorum.</summary>
     public AofPlace? GetPlace() => Quorum.IsOn && HasPlace ? new AofPlace(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
 
-    /// <inheritdoc cref="ReplicationParameters.Apply"/>
-    public string? ApplySetting(string name, string value) => _parameters.Apply(name, value);
+    /// <inheritdoc cref="ReplicationParameters.AddEffects"/>
+    public void AddEffects(SettingEffects effects) => _parameters.AddEffects(effects);
 
     /// <inheritdoc cref="ReplicationParameters.ApplyOutputLimit"/>
     public void ApplyOutputLimit(ClientOutputLimit limit) => _parameters.ApplyOutputLimit(limit);

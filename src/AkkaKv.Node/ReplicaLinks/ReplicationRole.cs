@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -21,7 +22,7 @@ internal sealed class ReplicationRole(
     /// <summary>Takes the configured role. The listener is not told: the node's first report says it.</summary>
     public void Start()
     {
-        if (access.Settings.ReplicaOf is { } configured)
+        if (access.ConfiguredMaster is { } configured)
             BecomeReplica(configured.Host, configured.Port, TakeoverRequest.None);
         else
             right.RoleChanged(isMaster: true);
@@ -129,7 +130,7 @@ internal sealed class ReplicationRole(
     {
         context.Engine.Propagation.ForgetSelectedDatabase();
         NoteChange();
-        context.Engine.Settings.Held["replicaof"] = master.Settings is { } link ? $"{link.Host} {link.Port}" : "";
+        context.Engine.Settings.Set(Setting.ReplicaOf, master.Settings is { } link ? $"{link.Host} {link.Port}" : "");
         right.RoleChanged(!IsReplica);
         LookAtRight();
         LogRoleLetter.Current = IsReplica ? 'S' : 'M';

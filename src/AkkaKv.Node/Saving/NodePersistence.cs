@@ -8,7 +8,6 @@ using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
@@ -24,7 +23,7 @@ internal sealed class NodePersistence
     private readonly IClock _clock;
     private readonly ILog _log;
     private readonly bool _checksum;
-    private readonly PersistenceSettings _settings;
+    private readonly SettingValues _settings;
     private readonly string _nodeDirectory;
 
     private string _directory;
@@ -42,13 +41,13 @@ internal sealed class NodePersistence
     private long _lastDurationSeconds = -1;
     private long _saves;
 
-    public NodePersistence(SavingContext context, PersistenceSettings settings, string directory)
+    public NodePersistence(SavingContext context, SettingValues settings, string directory)
     {
         (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
-        Place(_nodeDirectory, settings.FileName);
-        SavePoints.TryParse(settings.Save, out _savePoints);
-        (_compress, _checksum, _stopWritesOnError) = (settings.Compress, settings.Checksum, settings.StopWritesOnError);
+        Place(_nodeDirectory, settings.Get(Setting.DbFileName));
+        SavePoints.TryParse(settings.Get(Setting.Save), out _savePoints);
+        (_compress, _checksum, _stopWritesOnError) = (settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), settings.Get(Setting.StopWritesOnSaveError));
         _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
     }
 
@@ -56,7 +55,7 @@ internal sealed class NodePersistence
     public RdbFile File => _file;
 
     /// <summary>All data files of the node.</summary>
-    public DataFiles Files => new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.AppendDirectoryName, _settings.AppendFileName);
+    public DataFiles Files => new(_context.Machine.Disk, _nodeDirectory, _file.FilePath, _settings.Get(Setting.AppendDirName), _settings.Get(Setting.AppendFileName));
 
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
@@ -215,32 +214,23 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <summary>CONFIG SET of something that belongs to saving; other names are left alone. Returns why it cannot be, or null.</summary>
-    public string? ApplySetting(string name, string value)
+    /// <summary>Registers what a change of each setting of saving does.</summary>
+    public void AddEffects(SettingEffects effects)
     {
-        switch (name)
-        {
-            case "save":
-                SavePoints.TryParse(value, out _savePoints);
-                break;
-            case "rdbcompression":
-                _compress = value == "yes";
-                break;
-            case "stop-writes-on-bgsave-error":
-                _stopWritesOnError = value == "yes";
-                break;
-            case "dir":
-                var directory = Path.GetFullPath(value, _directory);
-                if (!_context.Machine.Disk.DirectoryExists(directory))
-                    return "No such file or directory";
-                Place(directory, _fileName);
-                Engine.Settings.Held["dir"] = directory;
-                break;
-            case "dbfilename":
-                Place(_directory, value);
-                break;
-        }
+        effects.On(Setting.Save, points => SavePoints.TryParse(points, out _savePoints));
+        effects.On(Setting.RdbCompression, isOn => _compress = isOn);
+        effects.On(Setting.StopWritesOnSaveError, isOn => _stopWritesOnError = isOn);
+        effects.On(Setting.DbFileName, name => Place(_directory, name));
+        effects.OnOrRefuse(Setting.Dir, ChangeDirectory);
+    }
 
+    private string? ChangeDirectory(string path)
+    {
+        var directory = Path.GetFullPath(path, _directory);
+        if (!_context.Machine.Disk.DirectoryExists(directory))
+            return "No such file or directory";
+        Place(directory, _fileName);
+        Engine.Settings.Set(Setting.Dir, directory);
         return null;
     }
 

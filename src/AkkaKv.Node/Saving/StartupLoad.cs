@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Durability;
@@ -41,7 +42,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the history of the file.</param>
     public void Begin(bool dropExpired)
     {
-        var isAofWanted = settings.Persistence.AppendOnly;
+        var isAofWanted = settings.Get(Setting.AppendOnly);
         if (!isAofWanted && !_disk.FileExists(persistence.File.FilePath))
         {
             End(failure: null);
@@ -174,7 +175,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     }
 
     /// <summary>The settings, with what CONFIG SET has changed of them.</summary>
-    private PersistenceSettings PersistenceNow => settings.Persistence with { LoadTruncated = context.Engine.Settings.Held["aof-load-truncated"] == "yes" };
+    private SettingValues PersistenceNow => settings.Values.With(Setting.AofLoadTruncated, context.Engine.Settings.Get(Setting.AofLoadTruncated));
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
         new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Actors.Operations;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -44,7 +45,7 @@ internal static class OperationsPort
                     200, "application/json", TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
             case "/metrics":
                 NodeReport report = await node.InspectAsync().ConfigureAwait(false);
-                return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Keyspace.Databases)));
+                return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases))));
             case "/health/live":
                 return HttpResponse.Text(200, "alive");
             case "/health/ready":

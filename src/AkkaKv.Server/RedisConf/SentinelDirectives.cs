@@ -114,7 +114,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             return true;
         }
 
-        if (ConfigTable.Find(directive.Name) is not { HasEffect: true } parameter || (RedisParameters.SettingOf(parameter.Name) is { } setting && IsForEveryRole(setting)))
+        if (ConfigTable.Find(directive.Name) is not { } parameter || parameter.Is(SettingTraits.NoEffect) || (parameter.Path is { } setting && IsForEveryRole(setting)))
             return false;
         if (parameter.Name == "aclfile" && directive.Words is not [""])
             settings.Miss(directive, "A sentinel has its users in its own file: put these lines there");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Parameters;
@@ -57,7 +56,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         if (_renamed.Count > 0)
             settings.SetList($"{Gateway}.rename-commands", _renamed, from: null);
         CheckListens();
-        _cluster.End(int.Parse(_values.Held["port"] is "0" ? _values.Held["tls-port"] : _values.Held["port"], CultureInfo.InvariantCulture));
+        _cluster.End(_values.Get(Setting.Port) is not 0 and var port ? port : _values.Get(Setting.TlsPort));
 
         settings.SetDefault($"{Gateway}.host", "* -::*");
         settings.SetDefault($"{Gateway}.enable-debug-command", "no");
@@ -112,7 +111,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "cluster-config-file" or "cluster-port" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port" when words.Count == 1:
                 return Show(ConfigTable.Find(directive.Name)!, words[0]);
             case "tls-cluster" when words.Count == 1:
-                return ConfigTable.Find(directive.Name)!.CheckAsRedis(words[0]);
+                return ConfigTable.Find(directive.Name)!.Check(words[0]);
             default:
                 return Parameter(directive);
         }
@@ -126,8 +125,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             settings.Set($"{Gateway}.port", "0", _deaf);
             settings.Set($"{Gateway}.tls-port", "0", _deaf);
         }
-        bool hasPort = _deaf is null && (_values.Held["port"] != "0" || _values.Held["tls-port"] != "0");
-        if (!hasPort && _values.Held["unixsocket"].Length == 0)
+        bool hasPort = _deaf is null && (_values.Get(Setting.Port) != 0 || _values.Get(Setting.TlsPort) != 0);
+        if (!hasPort && _values.Get(Setting.UnixSocket).Length == 0)
             settings.Refuse((_deaf ?? _portless)!, "Configured to not listen anywhere, exiting.");
     }
 
@@ -178,7 +177,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             text = "";
         else if (!int.TryParse(directive.Words[1], out int port) || port is < 0 or > 65535)
             return "Invalid master port";
-        return SetParameter(ConfigTable.Find("replicaof")!, text, directive);
+        return SetParameter(Setting.ReplicaOf, text, directive);
     }
 
     private void TakeProcess(RedisDirective directive)
@@ -201,9 +200,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
         if (ConfigTable.Find(directive.Name) is not { } parameter)
             return Unknown;
-        if (parameter.Name == "client-output-buffer-limit" && directive.Words is [""])
+        if (parameter == Setting.ClientOutputBufferLimit && directive.Words is [""])
             return ClientOutputLimits.WrongCount;
-        if ((directive.Words.Count != 1 && !parameter.TakesSeveral) || parameter.Name == "replicaof")
+        if ((directive.Words.Count != 1 && !parameter.Is(SettingTraits.SeveralWords)) || parameter == Setting.ReplicaOf)
             return WrongCount;
         return SetParameter(parameter, string.Join(' ', directive.Words), directive);
     }
@@ -219,22 +218,22 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
     private string? SetParameter(ConfigParameter parameter, string value, RedisDirective directive)
     {
-        if (parameter is { HasEffect: false, HasOneValue: true })
+        if (parameter.Is(SettingTraits.OneValue))
         {
             settings.LeaveOut(directive);
-            return parameter.CheckAsRedis(value);
+            return parameter.Check(value);
         }
 
         if (parameter.Change(_values, value) is { } wrong)
             return wrong;
-        if (!parameter.HasEffect)
+        if (parameter.Is(SettingTraits.NoEffect))
         {
             settings.LeaveOut(directive);
             return Show(parameter, value);
         }
 
         // As CONFIG GET shows it: words in small letters, sizes in bytes.
-        foreach ((string path, string text) in RedisParameters.ToSettings(parameter.Name, parameter.Show(_values)))
+        foreach ((string path, string text) in RedisParameters.ToSettings(parameter, parameter.Show(_values)))
             settings.Set(path, text, directive);
         return null;
     }

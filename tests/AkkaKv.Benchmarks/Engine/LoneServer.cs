@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
@@ -34,7 +35,7 @@ internal sealed class LoneServer : IServerControl, IReplicationControl, IReplica
 
     public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
 
-    public string? ApplySetting(string name, string value) => null;
+    public string? ApplySetting(ConfigParameter setting) => null;
 
     public string? RewriteConfiguration() => Unsupported;
 

@@ -128,7 +128,7 @@ internal sealed class RandomRedisConf
     private static bool Takes(ConfigParameter parameter, string value)
     {
         string text = value is ['"', .. var inner, '"'] ? inner : value;
-        return (value.Contains(' ') ? parameter.TakesSeveral || value[0] == '"' : true) && (parameter.HasOneValue ? parameter.CheckAsRedis(text) : parameter.Change(new ServerSettings(), text)) is null;
+        return (value.Contains(' ') ? parameter.Is(SettingTraits.SeveralWords) || value[0] == '"' : true) && (parameter.Is(SettingTraits.OneValue) ? parameter.Check(text) : parameter.Change(new ServerSettings(), text)) is null;
     }
 
     /// <summary>The same value in other quotes, or with some where it needs none.</summary>

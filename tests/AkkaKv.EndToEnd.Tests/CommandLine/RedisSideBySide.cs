@@ -22,7 +22,7 @@ internal static class RedisSideBySide
     private static readonly HashSet<string> OwnValues =
     [
         "quorum-nodes", "quorum-reply-timeout",
-        .. ConfigTable.All.Where(parameter => parameter.HasOneValue || parameter.IsSecret).Select(parameter => parameter.Name),
+        .. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.OneValue) || parameter.Is(SettingTraits.Secret)).Select(parameter => parameter.Name),
         "crash-log-enabled", "crash-memcheck-enabled", "disable-thp", "replica-lazy-flush", "slave-lazy-flush", "sanitize-dump-payload", "set-proc-title", "port", "dir",
     ];
 

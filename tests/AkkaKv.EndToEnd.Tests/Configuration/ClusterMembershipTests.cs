@@ -1,4 +1,5 @@
 using System.Collections;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
@@ -26,7 +27,7 @@ public sealed class ClusterMembershipTests : IDisposable
     {
         NodeSettings settings = Load(out _)!;
         Assert.Equal(new AwaitedCluster(Path.Combine(_directory.FullName, "nodes.conf"), 17000), settings.AwaitedCluster);
-        Assert.True(settings is { HasShards: true, Cluster.Enabled: false, Persistence.AppendOnly: false, Membership: null });
+        Assert.True(settings is { HasShards: true, Cluster.Enabled: false, Membership: null } && !settings.Get(Setting.AppendOnly));
 
         File.WriteAllText(Path.Combine(_directory.FullName, "dump.rdb"), "somebody's data");
         Assert.Null(Load(out string problem));

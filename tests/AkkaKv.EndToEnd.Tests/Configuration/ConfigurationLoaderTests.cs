@@ -1,4 +1,5 @@
 using System.Collections;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
@@ -33,10 +34,10 @@ public sealed class ConfigurationLoaderTests : IDisposable
             environment: new() { ["AKKAKV_GATEWAY_PORT"] = "1003", ["AKKAKV_GATEWAY_BACKLOG"] = "33" },
             sets: ["akkakv.gateway.port=1004"]));
         Assert.Equal(1004, settings.Gateway.Port);
-        Assert.Equal(33, settings.Gateway.Backlog);
-        Assert.Equal(23, settings.Gateway.MaxClients);
+        Assert.Equal(33, settings.Get(Setting.TcpBacklog));
+        Assert.Equal(23, settings.Get(Setting.MaxClients));
         Assert.Equal("::1", settings.Gateway.Host);
-        Assert.Equal(16, settings.Keyspace.Databases);
+        Assert.Equal(16, settings.Get(Setting.Databases));
     }
 
     [Fact]
@@ -58,19 +59,19 @@ public sealed class ConfigurationLoaderTests : IDisposable
             }
             """);
         NodeSettings spare = Valid(Load([file]));
-        Assert.True(spare is { IsSpare: true, HasShards: true, Replication.MasterName: "", Persistence.AppendOnly: false });
+        Assert.True(spare is { IsSpare: true, HasShards: true, Replication.MasterName: "" } && !spare.Get(Setting.AppendOnly));
         Assert.Equal(new FoundShards(3, TimeSpan.FromMinutes(5)), spare.FoundShards);
 
         Directory.CreateDirectory(spare.StateDirectory);
         var place = new PlaceFile(SystemDisk.Instance, spare.StateDirectory);
-        place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Persistence);
+        place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Values);
         NodeSettings placed = Valid(Load([file]));
-        Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } }, Persistence.AppendOnly: true });
+        Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } } && placed.Get(Setting.AppendOnly));
 
         // Without it the node's files are out of date, and nobody serves them again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
         File.WriteAllText(data, "data");
-        place.Change(null, placed.Persistence);
+        place.Change(null, placed.Values);
         Assert.False(File.Exists(data));
         Assert.True(File.Exists(Path.Combine(spare.StateDirectory, "former", "dump.rdb")));
         Assert.True(Valid(Load([file])).IsSpare);
@@ -117,10 +118,10 @@ public sealed class ConfigurationLoaderTests : IDisposable
             new("akkakv.gateway.backlog", "111", RewrittenSettings.MarkOf("11")),
             new("akkakv.gateway.max-clients", "112", RewrittenSettings.MarkOf("12")),
         ]);
-        Assert.Equal((111, 112), (Valid(Load([file], sets: sets)).Gateway.Backlog, Valid(Load([file], sets: sets)).Gateway.MaxClients));
+        Assert.Equal((111, 112), (Valid(Load([file], sets: sets)).Get(Setting.TcpBacklog), Valid(Load([file], sets: sets)).Get(Setting.MaxClients)));
 
         LoadedConfiguration changed = Load([Write("node.conf", "akkakv.gateway.backlog = 11, akkakv.gateway.max-clients = 13")], sets: sets);
-        Assert.Equal((111, 13), (Valid(changed).Gateway.Backlog, Valid(changed).Gateway.MaxClients));
+        Assert.Equal((111, 13), (Valid(changed).Get(Setting.TcpBacklog), Valid(changed).Get(Setting.MaxClients)));
         Assert.Equal(["akkakv.gateway.max-clients"], changed.Overruled);
 
         File.WriteAllText(Path.Combine(state, "settings.json"), "{ \"akkakv");
@@ -136,7 +137,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         Assert.Equal("user alice on >p ~a* +get\nuser default off\n", given.Gateway.UserLines);
         Assert.Equal("user carol on nopass ~* +@all\n", fromFile.Gateway.UserLines);
-        Assert.Equal(users, fromFile.Gateway.AclFile);
+        Assert.Equal(users, fromFile.Get(Setting.AclFile));
         Assert.True(SecretSettings.Is("akkakv.gateway.users.alice.rules"));
     }
 
@@ -221,7 +222,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
     [Fact]
     public void A_setting_is_taken_from_the_environment_though_its_name_resembles_those_of_service_discovery() =>
-        Assert.Equal(TimeSpan.FromSeconds(7), Valid(Load(environment: new() { ["AKKAKV_GATEWAY_TCP_KEEPALIVE"] = "7s" })).Gateway.TcpKeepalive);
+        Assert.Equal(TimeSpan.FromSeconds(7), Valid(Load(environment: new() { ["AKKAKV_GATEWAY_TCP_KEEPALIVE"] = "7s" })).Get(Setting.TcpKeepalive));
 
     [Fact]
     public void Lists_are_written_with_commas_outside_of_files()
@@ -350,7 +351,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     public void Values_of_ones_own_can_be_referred_to()
     {
         string file = Write("node.conf", "define.password = geheim\nakkakv { gateway.password = ${define.password}, replication.master-password = ${define.password} }");
-        Assert.Equal("geheim", Valid(Load([file])).Replication.MasterPassword);
+        Assert.Equal("geheim", Valid(Load([file])).Get(Setting.MasterPassword));
     }
 
     [Fact]
@@ -382,7 +383,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         NodeSettings again = Valid(Load([Write("again.conf", text)]));
         NodeSettings original = Valid(loaded);
-        Assert.Equal(original.Gateway with { Password = SecretSettings.Mask }, again.Gateway);
+        Assert.Equal(original.Gateway, again.Gateway);
+        Assert.Equal(SecretSettings.Mask, again.Get(Setting.RequirePass));
         Assert.Equal(original.Replication, again.Replication);
         Assert.Equal(original.Sentinel.Masters, again.Sentinel.Masters);
     }

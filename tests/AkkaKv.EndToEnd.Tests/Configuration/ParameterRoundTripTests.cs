@@ -29,7 +29,7 @@ public sealed class ParameterRoundTripTests : IDisposable
     private readonly TestDirectory _directory = new();
 
     public static TheoryData<string> Parameters =>
-        [.. ConfigTable.All.Where(parameter => parameter is { IsFixed: false, HasEffect: true } && !Refused.Contains(parameter.Name)).Select(parameter => parameter.Name), "replicaof"];
+        [.. ConfigTable.All.Where(parameter => parameter.IsAdjustable && !Refused.Contains(parameter.Name)).Select(parameter => parameter.Name), "replicaof"];
 
     public void Dispose() => _directory.Dispose();
 
@@ -44,12 +44,12 @@ public sealed class ParameterRoundTripTests : IDisposable
         {
             var settings = EngineConfiguration.Of(Load([]));
             if (name == "replicaof")
-                settings.Held[name] = value;
+                settings.Set(Setting.ReplicaOf, value);
             else if (parameter.Change(settings, value) is not null)
                 continue;
             taken++;
             var shown = parameter.Show(settings);
-            var loaded = Load([.. RedisParameters.ToSettings(name, shown).Select(setting => $"{setting.Path}={setting.Text}")]);
+            var loaded = Load([.. RedisParameters.ToSettings(parameter, shown).Select(setting => $"{setting.Path}={setting.Text}")]);
             if (name == "replicaof")
                 Assert.Equal(value, $"{loaded.Replication.ReplicaOf!.Value.Host} {loaded.Replication.ReplicaOf.Value.Port}");
             else
@@ -68,9 +68,9 @@ public sealed class ParameterRoundTripTests : IDisposable
         string[] others = ["requirepass", "maxclients", "tcp-keepalive", "dir", "dbfilename", "masterauth", "masteruser", "appendonly", "maxmemory-clients"];
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         var kept = new Dictionary<string, string>();
-        foreach (var parameter in ConfigTable.All.Where(parameter => parameter is { IsFixed: false, HasEffect: true } && !others.Contains(parameter.Name) && !parameter.Name.StartsWith("tls-", StringComparison.Ordinal)))
+        foreach (var parameter in ConfigTable.All.Where(parameter => parameter.IsAdjustable && !others.Contains(parameter.Name) && !parameter.Name.StartsWith("tls-", StringComparison.Ordinal)))
         {
-            var (min, max) = parameter.Limits;
+            var (min, max) = parameter.Type.Limits;
             if (min == long.MinValue)
                 continue;
             using var client = await node.ConnectAsync();

@@ -1,4 +1,5 @@
 using System.Collections;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
@@ -13,7 +14,7 @@ public sealed class PlaceFileTests : IDisposable
     private static readonly DeclaredShard Shard = new("shard1", [new HostPort("127.0.0.1", 6379)]);
 
     private readonly TestDirectory _directory = new();
-    private readonly PersistenceSettings _persistence = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable()).Settings!.Persistence;
+    private readonly SettingValues _persistence = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable()).Settings!.Values;
 
     public void Dispose() => _directory.Dispose();
 

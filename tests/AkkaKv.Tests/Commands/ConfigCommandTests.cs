@@ -44,7 +44,7 @@ public sealed class ConfigCommandTests : IDisposable
     {
         Assert.Equal("OK", _node.Line("CONFIG SET timeout 5 maxmemory 10mb slave-priority 7"));
         Assert.Equal((5, 10L << 20, 7), (_node.Settings.IdleTimeoutSeconds, _node.Settings.MaxMemory, _node.Settings.ReplicaPriority));
-        Assert.Equal([("timeout", "5"), ("maxmemory", "10485760"), ("replica-priority", "7")], _node.Server.AppliedSettings);
+        Assert.Equal(["timeout", "maxmemory", "replica-priority"], _node.Server.AppliedSettings);
         Assert.StartsWith("(error)", _node.Line("CONFIG SET timeout 9 maxmemory x"));
         Assert.Equal(5, _node.Settings.IdleTimeoutSeconds);
         _node.Server.Refusal = "not now";

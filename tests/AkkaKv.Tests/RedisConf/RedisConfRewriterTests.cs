@@ -41,7 +41,7 @@ public sealed class RedisConfRewriterTests
     [InlineData("logfile /var/log/redis.log", "logfile /var/log/redis.log")]
     [InlineData("tls-session-cache-timeout 30", "tls-session-cache-timeout 30")]
     public void A_line_becomes(string before, string after) =>
-        Assert.Equal(after, Lines(Rewrite(before, settings => settings.Held["replicaof"] = "127.0.0.1 6380"))[0]);
+        Assert.Equal(after, Lines(Rewrite(before, settings => settings.Set(Setting.ReplicaOf, "127.0.0.1 6380")))[0]);
 
     [Fact]
     public void Bytes_of_any_encoding_stay_in_comments_and_a_byte_order_mark_goes()

@@ -99,7 +99,7 @@ internal static class ConfigCommands
                 // Redis shows a name that is no pattern as it was asked for.
                 bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
                 string value = parameter.Show(context.Settings);
-                shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.IsSecret && value.Length > 0 ? ConfigParameter.Mask : value));
+                shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
                 return;
             }
         }

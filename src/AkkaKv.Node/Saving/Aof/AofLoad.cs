@@ -7,7 +7,6 @@ using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving.Aof;
 
@@ -24,7 +23,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
 /// <param name="log">Where to say what happens.</param>
 internal sealed class AofLoad(
-    Machine machine, AofDirectory directory, Store store, IKeyUse use, PersistenceSettings settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
+    Machine machine, AofDirectory directory, Store store, IKeyUse use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
 {
     private readonly long _startedAtMs = machine.Clock.UnixMs();
     private readonly StoreLoader _loader = new(store, use: use);
@@ -92,7 +91,7 @@ internal sealed class AofLoad(
 
             if (directory.Manifest.IsEmpty)
                 return LoadWithoutFiles(cancellation);
-            using (var replay = new AofReplay(machine.Clock, store, replaySettings) { VerifiesChecksums = settings.Checksum })
+            using (var replay = new AofReplay(machine.Clock, store, replaySettings) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
             {
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
@@ -158,7 +157,7 @@ internal sealed class AofLoad(
             var file = directory.NextBase(RewriteKind.BaseOnly);
             try
             {
-                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Compress, settings.Checksum, use), machine.Clock, machine.Workers), cancellation);
+                file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), use), machine.Clock, machine.Workers), cancellation);
             }
             catch
             {
@@ -189,7 +188,7 @@ internal sealed class AofLoad(
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
         if (IsSameBoot && AofEnd.IsZeroed(handle, end))
             throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
-        if (!settings.LoadTruncated)
+        if (!settings.Get(Setting.AofLoadTruncated))
             throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
         log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
         handle.SetLength(end);
@@ -200,7 +199,7 @@ internal sealed class AofLoad(
     private long LoadRdb(AofReplay replay, IDiskFile handle, CancellationToken cancellation)
     {
         // Expired keys stay: commands behind them count on it.
-        var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Checksum });
+        var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Get(Setting.RdbChecksum) });
         var chunk = new byte[1024 * 1024];
         for (long at = 0; ;)
         {

@@ -1,8 +1,8 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving.Aof;
 
@@ -17,7 +17,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="switched">Called when the stream goes on in a new increment.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
-    SavingContext context, PersistenceSettings settings, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
+    SavingContext context, SettingValues settings, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
 {
     private RewriteKind _kind;
 
@@ -69,7 +69,7 @@ internal sealed class AofRewrite(
             FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
             IsAofBase = true,
         };
-        var format = new RdbFormat(settings.Compress, settings.Checksum, context.Engine.KeyUseAt(context.UnixMs));
+        var format = new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), context.Engine.KeyUseAt(context.UnixMs));
         var dump = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);
         Running = save;

@@ -1,8 +1,7 @@
-using System.Globalization;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Durability;
 using AkkaKv.Persistence.Aof;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving.Aof;
 
@@ -24,13 +23,13 @@ internal sealed class NodeAof
     private long _otherFilesSize;
     private long _baseSize;
 
-    public NodeAof(SavingContext context, PersistenceSettings settings, string directory, CommitGate commits)
+    public NodeAof(SavingContext context, SettingValues settings, string directory, CommitGate commits)
     {
-        (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.NoFsyncOnRewrite);
-        _directory = new AofDirectory(context.Machine.Disk, directory, settings.AppendDirectoryName, settings.AppendFileName);
-        _schedule = new RewriteSchedule { Percentage = settings.RewritePercentage, MinSize = settings.RewriteMinSize };
+        (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
+        _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
+        _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
         _rewrite = new AofRewrite(context, settings, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
-        _feed = new AofFeed(context, settings.Fsync, settings.AofTimestamps, commits, ScheduleRepair);
+        _feed = new AofFeed(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
     }
 
     /// <summary>Holds back replies until the disk has what they are about.</summary>
@@ -88,33 +87,15 @@ internal sealed class NodeAof
         return _rewrite.IsRunning ? SaveResult.Done : SaveResult.Scheduled;
     }
 
-    /// <summary>CONFIG SET of something that belongs here; false for other names. The value has been checked.</summary>
-    public bool TryApply(string name, string value, out string? error)
+    /// <summary>Registers what a change of each setting of the append-only file does.</summary>
+    public void AddEffects(SettingEffects effects)
     {
-        error = null;
-        switch (name)
-        {
-            case "appendonly":
-                error = value == "yes" ? TurnOn() : TurnOff();
-                return true;
-            case "appendfsync":
-                _feed.SetPolicy(PersistenceSettings.FsyncNamed(value));
-                return true;
-            case "no-appendfsync-on-rewrite":
-                _suspendsFsync = value == "yes";
-                return true;
-            case "auto-aof-rewrite-percentage":
-                _schedule.Percentage = long.Parse(value, CultureInfo.InvariantCulture);
-                return true;
-            case "auto-aof-rewrite-min-size":
-                _schedule.MinSize = long.Parse(value, CultureInfo.InvariantCulture);
-                return true;
-            case "aof-timestamp-enabled":
-                _feed.SetTimestamps(value == "yes");
-                return true;
-            default:
-                return false;
-        }
+        effects.OnOrRefuse(Setting.AppendOnly, isOn => isOn ? TurnOn() : TurnOff());
+        effects.On(Setting.AppendFsync, _feed.SetPolicy);
+        effects.On(Setting.AofTimestamps, _feed.SetTimestamps);
+        effects.On(Setting.NoFsyncOnRewrite, isOn => _suspendsFsync = isOn);
+        effects.On(Setting.AofRewritePercentage, percentage => _schedule.Percentage = percentage);
+        effects.On(Setting.AofRewriteMinSize, size => _schedule.MinSize = size);
     }
 
     /// <summary>The data were replaced by those of a master: what the files have is another history, until they are written anew.</summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -62,7 +63,7 @@ internal sealed class ReplayHost(IClock clock) : IServerControl, IReplicationCon
     public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
 
     /// <inheritdoc/>
-    public string? ApplySetting(string name, string value) => null;
+    public string? ApplySetting(ConfigParameter setting) => null;
 
     /// <inheritdoc/>
     public string? RewriteConfiguration() => Unsupported;

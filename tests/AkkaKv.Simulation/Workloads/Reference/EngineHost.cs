@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
@@ -41,7 +42,7 @@ internal sealed class EngineHost : IServerControl, IReplicationControl, IReplica
 
     public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
 
-    public string? ApplySetting(string name, string value) => null;
+    public string? ApplySetting(ConfigParameter setting) => null;
 
     public string? RewriteConfiguration() => Unsupported;
 

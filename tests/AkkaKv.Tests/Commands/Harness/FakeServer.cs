@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
+using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Tests.Commands.Harness;
 
@@ -44,7 +45,7 @@ internal sealed class FakeServer : IServerControl
 
     public PersistenceFacts Persistence { get; set; } = new() { LastSaveSeconds = 1_699_999_990 };
 
-    public List<(string Name, string Value)> AppliedSettings { get; } = [];
+    public List<string> AppliedSettings { get; } = [];
 
     /// <summary>What <see cref="ApplySetting"/> and the other operations answer; null: they succeed.</summary>
     public string? Refusal { get; set; }
@@ -100,9 +101,9 @@ internal sealed class FakeServer : IServerControl
 
     public void DataSetFlushed() => Flushes++;
 
-    public string? ApplySetting(string name, string value)
+    public string? ApplySetting(ConfigParameter setting)
     {
-        AppliedSettings.Add((name, value));
+        AppliedSettings.Add(setting.Name);
         return Refusal;
     }
 

@@ -1,0 +1,157 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Parameters;
+
+/// <summary>The types that the rows of <see cref="Setting"/> can have.</summary>
+internal static class SettingTypes
+{
+    public static readonly SettingType<bool> YesNo = OneOf(("yes", true), ("no", false)) with
+    {
+        Parse = (text, ref value) =>
+        {
+            value = text.Equals("yes", StringComparison.OrdinalIgnoreCase);
+            return value || text.Equals("no", StringComparison.OrdinalIgnoreCase) ? null : "argument must be 'yes' or 'no'";
+        },
+        Read = (source, path) => source.Switch(path),
+        ToHocon = text => text == "yes" ? "on" : "off",
+    };
+
+    public static readonly SettingType<string> AnyText = CheckedText(_ => null);
+
+    public static readonly SettingType<string> KeyPassword = AnyText with { Read = (source, path) => source.Password(path) };
+
+    public static readonly SettingType<string> Addresses = AnyText with { Read = (source, path) => source.Addresses(path) };
+
+    public static readonly SettingType<int> PortNumber = Whole(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
+
+    public static readonly SettingType<ProtectedAction> WhoMay = OneOf(("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
+
+    public static readonly SettingType<int> Permissions = new((text, ref value) => FilePermissions.Parse(text, out value), FilePermissions.Format, (source, path) =>
+    {
+        string text = source.Text(path);
+        if (FilePermissions.Parse(text, out int mode) is not null)
+            source.Report(path, $"expected octal permissions such as 770, found '{text}'");
+        return mode;
+    });
+
+    public static readonly SettingType<string> SavePointList = CheckedText(SavePoints.Check) with
+    {
+        Read = (source, path) =>
+        {
+            string text = source.Text(path);
+            if (SavePoints.Check(text) is not null)
+                source.Report(path, $"expected pairs of seconds and changes, e.g. \"3600 1 300 100\", found '{text}'");
+            return text;
+        },
+    };
+
+    public static readonly SettingType<ClientMemoryLimit> ClientMemory =
+        new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(), (source, path) => source.ClientMemory(path)) { IsSize = true };
+
+    public static readonly SettingType<KeyspaceEvents> EventLetters =
+        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", KeyspaceEventLetters.Format) { IsQuoted = true };
+
+    public static readonly SettingType<double[]> Percentiles =
+        new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
+
+    /// <summary>"host port". An address with colons, or a host that cannot be, stays in HOCON as REPLICAOF has it.</summary>
+    public static readonly SettingType<string> MasterAddress =
+        AnyText with { Read = null, ToHocon = text => text.Contains(':') || text.IndexOf(' ') != text.LastIndexOf(' ') ? text : text.Replace(' ', ':') };
+
+    public static readonly SettingType<string> NodeList = AnyText with { Read = null, ToHocon = text => text.Replace(' ', ','), IsQuoted = false };
+
+    public static readonly SettingType<string> LogLevels = Word("debug", "verbose", "notice", "warning") with { Read = null, ToHocon = text => text == "notice" ? "info" : text };
+
+    public static readonly SettingType<string> ClientAuth =
+        Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
+
+    /// <summary>A text that passes a check, which returns what is wrong in Redis's words, or null.</summary>
+    public static SettingType<string> CheckedText(Func<string, string?> check) =>
+        new((text, ref value) => check(value = text), text => text, (source, path) => source.Text(path)) { IsQuoted = true };
+
+    /// <summary>The name of a file without a path, with what Redis says against a path and against the empty text.</summary>
+    public static SettingType<string> FileName(string ifPath, string? ifEmpty = null) =>
+        CheckedText(text => (text.Length == 0 ? ifEmpty : null) ?? (FileNames.IsPlain(text) ? null : ifPath)) with
+        {
+            Read = (source, path) =>
+            {
+                string name = source.RequiredText(path, "the name of a file");
+                if (name.Length > 0 && !FileNames.IsPlain(name))
+                    source.Report(path, $"expected the name of a file, without a path, found '{name}'");
+                return name;
+            },
+        };
+
+    public static SettingType<string> Word(params string[] words) => OneOf([.. words.Select(word => (word, word))]);
+
+    public static SettingType<T> OneOf<T>(params (string Word, T Value)[] choices) => new(
+        (text, ref value) =>
+        {
+            (string? word, value) = Array.Find(choices, choice => choice.Word.Equals(text, StringComparison.OrdinalIgnoreCase));
+            return word is null ? "argument(s) must be one of the following: " + string.Join(", ", choices.Select(choice => choice.Word)) : null;
+        },
+        value => Array.Find(choices, choice => EqualityComparer<T>.Default.Equals(choice.Value, value)).Word,
+        (source, path) => source.Choice(path, choices));
+
+    public static SettingType<int> Whole(int min, int max = int.MaxValue) => Counted(min, max, number => (int)number, value => value);
+
+    public static SettingType<long> Number(long min, long max = long.MaxValue) => Counted(min, max, number => number, value => value);
+
+    /// <summary>Bytes, with or without a unit. Redis reads the empty text as 0.</summary>
+    public static SettingType<long> Size(long min) => Number(min) with
+    {
+        Parse = (text, ref value) => MemorySize.TryParse(text.Length > 0 ? text : "0", out value) ? Outside(value, min, long.MaxValue) : "argument must be a memory value",
+        Read = (source, path) => source.Bytes(path, min, long.MaxValue),
+        IsSize = true,
+    };
+
+    public static SettingType<TimeSpan> Milliseconds(int min, int max) => Duration(TimeSpan.TicksPerMillisecond, "ms", min, max, null);
+
+    /// <summary>A duration that CONFIG counts in seconds. HOCON may allow one below the smallest number of seconds.</summary>
+    public static SettingType<TimeSpan> Seconds(int min, int? shortestMs = null) => Duration(TimeSpan.TicksPerSecond, "s", min, int.MaxValue, shortestMs);
+
+    public static SettingType<TimeSpan> Minutes(int min) => Duration(TimeSpan.TicksPerMinute, "m", min, int.MaxValue, null);
+
+    private static SettingType<TimeSpan> Duration(long unitTicks, string unit, int min, int max, int? shortestMs) =>
+        Counted(min, max, number => new TimeSpan(number * unitTicks), value => value.Ticks / unitTicks) with
+        {
+            Read = (source, path) => source.Duration(path, new TimeSpan(shortestMs * TimeSpan.TicksPerMillisecond ?? min * unitTicks), new TimeSpan(max * unitTicks)),
+            ToHocon = text => text + unit,
+        };
+
+    /// <summary>A value that CONFIG has as an integer.</summary>
+    private static SettingType<T> Counted<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
+        (text, ref value) =>
+        {
+            string? wrong = DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long number) ? Outside(number, min, max) : "argument couldn't be parsed into an integer";
+            if (wrong is null)
+                value = fromNumber(number);
+            return wrong;
+        },
+        value => toNumber(value).ToString(CultureInfo.InvariantCulture),
+        (source, path) => fromNumber(source.Whole(path, int.CreateSaturating(min), int.CreateSaturating(max))))
+    {
+        Limits = (min, max),
+    };
+
+    private static string? Outside(long number, long min, long max) =>
+        number < min || number > max ? string.Create(CultureInfo.InvariantCulture, $"argument must be between {min} and {max} inclusive") : null;
+
+    private static string? ParsePercentiles(string text, ref double[] value)
+    {
+        var percentiles = new List<double>();
+        foreach (string word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (!double.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out double percent) || double.IsNaN(percent))
+                return "Invalid latency-tracking-info-percentiles parameters";
+            if (percent is not (>= 0 and <= 100))
+                return "latency-tracking-info-percentiles parameters should sit between [0.0,100.0]";
+            percentiles.Add(percent);
+        }
+
+        value = [.. percentiles];
+        return null;
+    }
+}

@@ -1,0 +1,41 @@
+using System.Collections;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Configuration;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.EndToEnd.Tests.Configuration;
+
+/// <summary>The rows of <see cref="Setting"/> and reference.conf agree.</summary>
+public sealed class SettingTableTests
+{
+    private readonly LoadedConfiguration _reference = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable());
+
+    /// <summary>A path that nothing reads is reported as "is not a setting", and one that reference.conf lacks as "is missing".</summary>
+    [Fact]
+    public void Exactly_the_paths_of_the_reference_are_read() => Assert.Empty(_reference.Problems);
+
+    [Fact]
+    public void The_path_of_every_row_is_read()
+    {
+        NodeSettings.Read(new Dictionary<string, SettingEntry>(), SystemDisk.Instance, out var missing);
+        Assert.All(ConfigTable.ByPath.Keys, path => Assert.Contains(missing, problem => $"{problem.Path}.".StartsWith($"{path}.", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Every_name_and_alias_belongs_to_one_row()
+    {
+        Assert.Distinct(ConfigTable.All.SelectMany(row => new[] { row.Name, row.Alias }).OfType<string>(), StringComparer.OrdinalIgnoreCase);
+        Assert.All(ConfigTable.All, row => Assert.Same(row, ConfigTable.Find(row.Alias ?? row.Name)));
+    }
+
+    [Fact]
+    public void The_reference_has_the_default_of_each_row_unless_it_differs_on_purpose()
+    {
+        var (configured, bare) = (new ServerSettings(), new ServerSettings());
+        _reference.Settings!.Values.CopyTo(configured);
+        Assert.Equal(
+            ["bind", "repl-backlog-size", "save"],
+            ConfigTable.ByPath.Values.Where(row => row.Show(configured) != row.Show(bare)).Select(row => row.Name).Order(StringComparer.Ordinal));
+    }
+}
