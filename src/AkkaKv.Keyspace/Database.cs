@@ -3,6 +3,7 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
@@ -515,7 +516,7 @@ public sealed class Database
             return copy;
         try
         {
-            StructuredValues.Copy(source, copy, heap, Contents.Hasher);
+            ValueTypes.StructureOf(source).Copy(source, copy, heap, Contents.Hasher);
             return copy;
         }
         catch (OutOfMemoryException)

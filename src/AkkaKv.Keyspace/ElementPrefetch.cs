@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
@@ -20,8 +20,13 @@ public sealed unsafe class ElementPrefetch
     private int _count;
 
     /// <summary>Whether the value of a key is so large that looking ahead is worth its cost.</summary>
-    public static bool IsWorthwhile(Entry entry) =>
-        entry.Exists && entry.Block.IsStructured && StructuredValues.CountInTable(entry.Block) >= ElementsWorthLoading;
+    public static bool IsWorthwhile(Entry entry)
+    {
+        if (!entry.Exists || !entry.Block.IsStructured)
+            return false;
+        var table = ValueTypes.StructureOf(entry.Block).TableOf(entry.Block);
+        return table != null && table->Count >= ElementsWorthLoading;
+    }
 
     /// <summary>Begins to load the bucket of an element, which need not be there. False, and nothing done, when there are <see cref="ElementsMax"/> already.</summary>
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
@@ -85,5 +90,5 @@ public sealed unsafe class ElementPrefetch
     }
 
     private static HashTable TableOf(Database database, Entry entry) =>
-        new(StructuredValues.TableOf(entry.Block), database.Contents.Heap, database.Contents.Hasher);
+        new(ValueTypes.StructureOf(entry.Block).TableOf(entry.Block), database.Contents.Heap, database.Contents.Hasher);
 }

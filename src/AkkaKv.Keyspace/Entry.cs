@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
@@ -75,7 +76,7 @@ public readonly unsafe struct Entry
     /// <summary>Bytes of native memory that the key takes: its block, its value, its share of the table and of the expiry index.</summary>
     public long MemoryUsage =>
         _block.Cost + Bucket.BytesPerSlot + (_block.HasExpiry ? Expiry.ExpiryIndex.BytesPerEntry : 0)
-        + (_block.IsStructured ? StructuredValues.CostOf(_block) : 0) + (_block.HasExpiringFields ? Expiry.ExpiringHashes.CostOf(_block.Key) : 0);
+        + (_block.IsStructured ? ValueTypes.StructureOf(_block).CostOf(_block) : 0) + (_block.HasExpiringFields ? Expiry.ExpiringHashes.CostOf(_block.Key) : 0);
 
     /// <summary>Whether the value is a hash of which at least one field expires.</summary>
     public bool HasExpiringFields => _block.HasExpiringFields;

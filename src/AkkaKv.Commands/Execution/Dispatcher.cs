@@ -4,7 +4,7 @@ using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
 using AkkaKv.Commands.Tracking;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
@@ -432,7 +432,7 @@ internal sealed class Dispatcher
         foreach ((int position, _) in keys)
         {
             Entry entry = context.Database.Find(context.Args[position]);
-            if (entry.Exists && context.Database.HoldsNothing(entry))
+            if (entry.Exists && ValueTypes.Of(entry.Type).HoldsNothing(context.Database, entry))
             {
                 context.Database.Remove(context.Args[position]);
             }

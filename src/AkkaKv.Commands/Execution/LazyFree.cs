@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Commands.Execution;
 
@@ -35,7 +36,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
         }
 
         Entry entry = database.Find(key);
-        if (entry.Exists && FreeEffort.IsLarge(database, entry))
+        if (entry.Exists && ValueTypes.Of(entry.Type).CountsAsLazyFree(database, entry))
         {
             _unlinkedValues++;
         }
@@ -62,7 +63,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
     }
 
     /// <summary>Frees in the background what scripts or functions have left; as of keys, only many of them count.</summary>
-    public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > FreeEffort.Threshold ? scripts : 0, bytes: 0);
+    public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > TypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
 
     private void FreeInBackground(IDisposable memory, long objects, long bytes)
     {

@@ -1,8 +1,7 @@
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Memory;
 
@@ -144,17 +143,7 @@ internal sealed unsafe class Compaction(Database database)
         entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashRoot*)entry.ValueAddress)->Expiries : null;
 
     /// <summary>The table of a value whose elements nothing else points at; null if it has none.</summary>
-    private static TableRoot* MovableElements(EntryBlock entry)
-    {
-        if (!entry.IsStructured)
-            return null;
-        return entry.Type switch
-        {
-            DataType.Hash => &((HashRoot*)entry.ValueAddress)->Fields,
-            DataType.Set => &((SetRoot*)entry.ValueAddress)->Members,
-            _ => null,
-        };
-    }
+    private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
 
     private ref struct Pass
     {

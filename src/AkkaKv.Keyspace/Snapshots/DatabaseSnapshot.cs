@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
@@ -131,11 +131,12 @@ internal sealed class DatabaseSnapshot : IDisposable
         Contents.Dispose();
     }
 
-    private bool IsWalkedInParts(EntryBlock entry) => _inParts && entry.IsStructured && StructuredValues.IsWorthWalking(entry);
+    private bool IsWalkedInParts(EntryBlock entry) =>
+        _inParts && entry.IsStructured && ValueTypes.HasParts(entry.Type) && ValueTypes.PartsOf(entry.Type).IsWorthWalking(entry);
 
     private void BeginWalk(EntryBlock entry)
     {
-        var walk = ValueWalk.Begin(Contents, entry, _bit, _heap);
+        var walk = ValueTypes.PartsOf(entry.Type).BeginWalk(Contents, entry, _bit, _heap);
         Contents.Heap.Walks.Add(walk);
         _walks.Enqueue(walk);
     }
@@ -143,8 +144,8 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>The elements of a value that was taken in one piece have been seen too.</summary>
     private void MarkElements(EntryBlock entry)
     {
-        if (entry.IsStructured)
-            StructuredValues.MarkAll(entry, _bit, Contents.Heap.EntryMarks);
+        if (entry.IsStructured && ValueTypes.HasParts(entry.Type))
+            ValueTypes.PartsOf(entry.Type).MarkAll(entry, _bit, Contents.Heap.EntryMarks);
     }
 
     private void StepWalk<TState>(ValueWalk walk, ref TState state, SnapshotPartVisitor<TState>? visitPart)

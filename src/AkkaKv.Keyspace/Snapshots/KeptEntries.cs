@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
@@ -42,7 +43,7 @@ internal sealed unsafe class KeptEntries(NativeHeap heap)
             var copy = CopyOf(entry, entry.ValueLength, heap);
             entry.Value.CopyTo(copy.Value);
             if (entry.IsStructured)
-                StructuredValues.Copy(entry, copy, heap, hasher);
+                ValueTypes.StructureOf(entry).Copy(entry, copy, heap, hasher);
             _block[_used] = (nint)copy.Address;
         }
         catch (OutOfMemoryException)
@@ -70,7 +71,7 @@ internal sealed unsafe class KeptEntries(NativeHeap heap)
         var last = Last;
         var unlimited = int.MaxValue;
         if (last.IsStructured)
-            StructuredValues.FreeSome(last, heap, ref unlimited);
+            ValueTypes.StructureOf(last).FreeSome(last, heap, ref unlimited);
         last.FreeBlocks(heap);
         Count--;
         if (--_used == 1)

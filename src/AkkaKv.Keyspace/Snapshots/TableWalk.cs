@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
@@ -16,7 +16,7 @@ internal sealed unsafe class TableWalk : ValueWalk
         : base(contents, entry, bit, heap)
     {
         _changed = new KeptEntries(heap);
-        Count = StructuredValues.TableOf(entry)->Count;
+        Count = ValueTypes.StructureOf(entry).TableOf(entry)->Count;
         if (entry.HasExpiringFields)
             NextFieldExpiryMs = new HashView(entry, contents.Hasher).NextFieldExpiryMs;
     }
@@ -42,7 +42,7 @@ internal sealed unsafe class TableWalk : ValueWalk
         else if (!_isWalked)
         {
             var walker = new Walker<TState> { Walk = this, Database = database, State = ref state, Visit = visit };
-            var table = new HashTable(StructuredValues.TableOf(Block), Contents.Heap, Contents.Hasher);
+            var table = new HashTable(ValueTypes.StructureOf(Block).TableOf(Block), Contents.Heap, Contents.Hasher);
             _cursor = TableIteration.Scan(table, _cursor, ref walker, static (ref Walker<TState> it, Entry element) => it.See(element));
             _isWalked = _cursor == 0;
         }

@@ -1,5 +1,4 @@
 using AkkaKv.Keyspace.Memory;
-using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
@@ -45,15 +44,6 @@ internal abstract class ValueWalk
 
     /// <summary>The snapshot's heap.</summary>
     protected NativeHeap Heap { get; }
-
-    /// <summary>Begins the kind of walk that fits the value of an entry.</summary>
-    public static ValueWalk Begin(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
-        entry.Type switch
-        {
-            DataType.List => new ListWalk(contents, entry, bit, heap),
-            DataType.Stream => new StreamWalk(contents, entry, bit, heap),
-            _ => new TableWalk(contents, entry, bit, heap),
-        };
 
     /// <summary>Visits some more of the value; true when all has been visited.</summary>
     /// <param name="database">Handed to the visitor.</param>

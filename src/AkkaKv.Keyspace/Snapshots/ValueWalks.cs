@@ -1,6 +1,7 @@
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
@@ -16,7 +17,7 @@ internal sealed unsafe class ValueWalks
     /// <summary>A walk through the value of its block begins.</summary>
     public void Add(ValueWalk walk)
     {
-        var link = StructuredValues.SnapshotLinkOf(walk.Block);
+        var link = LinkOf(walk.Block);
         if (*link == 0)
         {
             *link = NextLink();
@@ -85,7 +86,7 @@ internal sealed unsafe class ValueWalks
     /// <summary>A walk is done. What was kept for it, and for nobody else, is freed.</summary>
     public void End(ValueWalk walk, Reclaimer reclaimer)
     {
-        var link = StructuredValues.SnapshotLinkOf(walk.Block);
+        var link = LinkOf(walk.Block);
         var walked = _walked[*link];
         walked.Walks.Remove(walk);
         if (walked.Walks.Count > 0)
@@ -98,10 +99,14 @@ internal sealed unsafe class ValueWalks
             reclaimer.Free(walk.Block);
     }
 
+    private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
+
     private bool TryFind(EntryBlock entry, out Walked walked)
     {
         walked = null!;
-        var link = StructuredValues.SnapshotLinkOf(entry);
+        if (!ValueTypes.HasParts(entry.Type))
+            return false;
+        var link = LinkOf(entry);
         return *link != 0 && _walked.TryGetValue(*link, out walked!);
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values;
 
@@ -27,10 +28,10 @@ internal sealed unsafe class Reclaimer(NativeHeap heap)
             if (heap.Walks.Keep(entry))
                 return;
             var budget = AtOnce;
-            if (!StructuredValues.FreeSome(entry, heap, ref budget))
+            if (!ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Enqueue((nint)entry.Address);
-                WaitingBytes += entry.Cost + StructuredValues.CostOf(entry);
+                WaitingBytes += entry.Cost + ValueTypes.StructureOf(entry).CostOf(entry);
                 return;
             }
         }
@@ -46,7 +47,7 @@ internal sealed unsafe class Reclaimer(NativeHeap heap)
             var entry = new EntryBlock((byte*)address);
             budget--;
             var before = heap.UsedBytes;
-            if (StructuredValues.FreeSome(entry, heap, ref budget))
+            if (ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Dequeue();
                 entry.FreeBlocks(heap);

@@ -9,7 +9,7 @@ internal enum ValueLayout : byte
     /// <summary>One buffer in Redis's intset format.</summary>
     Integers = 1,
 
-    /// <summary>The root of a structure of many blocks; see <see cref="StructuredValues"/>.</summary>
+    /// <summary>The root of a structure of many blocks; see <see cref="Types.IStructureOperations"/>.</summary>
     Structured = 2,
 
     /// <summary>A hash of which some fields expire, as a listpack of fields, values and expiries; see <see cref="Hashes.ExpiringPack"/>.</summary>

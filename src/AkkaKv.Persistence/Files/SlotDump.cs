@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -78,7 +79,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
             _commands.Gather(entry);
         else
             _commands.Write(entry);
-        _commands.Attributes.AddKey(entry, isExpanded: entry.Type == DataType.Set ? !entry.IsIntset : !entry.IsCompact, CountsUses);
+        _commands.Attributes.AddKey(entry, ValueTypes.Of(entry.Type).IsExpanded(entry), CountsUses);
     }
 
     private void Write(int database, in SnapshotPart part)

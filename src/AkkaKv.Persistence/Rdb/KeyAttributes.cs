@@ -1,10 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Sets;
-using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -90,22 +88,10 @@ public sealed class KeyAttributes
         if (!entry.Exists)
             return;
         entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & CountsUses) != 0);
-        var isExpanded = (tail[0] & IsExpanded) != 0;
-        switch (entry.Type)
-        {
-            case DataType.String when (StringForm)tail[1] is StringForm.Raw or StringForm.Text:
-                entry.Form = (StringForm)tail[1];
-                break;
-            case DataType.Hash when isExpanded && entry.IsCompact:
-                database.EditHash(entry).Expand();
-                break;
-            case DataType.Set when isExpanded && entry.IsIntset:
-                database.EditSet(entry).Expand();
-                break;
-            case DataType.ZSet when isExpanded && entry.IsCompact:
-                database.EditSortedSet(entry).Expand();
-                break;
-        }
+        if (entry.Type == DataType.String && (StringForm)tail[1] is StringForm.Raw or StringForm.Text)
+            entry.Form = (StringForm)tail[1];
+        if ((tail[0] & IsExpanded) != 0)
+            ValueTypes.Of(entry.Type).Expand(database, entry);
     }
 
     private static void ApplyToConsumer(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> groupName, ReadOnlySpan<byte> name, long seenAtMs)

@@ -1,10 +1,7 @@
 using System.Buffers;
-using System.Buffers.Binary;
-using System.Buffers.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
-using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Rdb;
@@ -14,7 +11,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// commands, and is whole when the last one was executed.
 /// </summary>
 /// <param name="output">Where the commands go.</param>
-public sealed class KeyCommands(OutputBuffer output)
+public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
 {
     /// <summary>Arguments and bytes after which a command that adds elements is followed by another one.</summary>
     private const int ArgumentsMax = 512;
@@ -24,28 +21,31 @@ public sealed class KeyCommands(OutputBuffer output)
 
     private const int PayloadKept = 1024 * 1024;
 
-    /// <summary>A stream of up to so many bytes comes as one payload: that is quicker, and holds up nobody for long.</summary>
-    private const long StreamPayloadMax = 8 * 1024 * 1024;
-
     private readonly OutputBuffer _elements = new();
-    private readonly OutputBuffer _expiries = new();
+    private readonly CommandWriter _commands = new(output);
+    private readonly CommandWriter _afterBatch = new(new OutputBuffer());
     private readonly OutputBuffer _strings = new();
     private ArrayBufferWriter<byte> _payload = new();
     private RdbOutput? _rdb;
     private ValueWriter? _values;
     private byte[] _key = [];
+    private byte[] _batchCommand = [];
     private int _argumentCount;
-    private int _expiryCount;
     private int _stringCount;
     private int _database = -1;
-    private StreamCommands? _stream;
-    private bool _isPayload;
+
+    // Of the current large value; null if that goes as one payload.
+    private IPartRewriter? _rewriter;
 
     /// <summary>How many commands were written.</summary>
-    public long Count { get; private set; }
+    public long Count => _commands.Count;
 
     /// <summary>What follows the keys that were written, with the next <see cref="FlushStrings"/>.</summary>
     internal KeyAttributes Attributes { get; } = new();
+
+    ICommandWriter ICommandOutput.Commands => _commands;
+
+    ICommandWriter ICommandOutput.AfterBatch => _afterBatch;
 
     /// <summary>The next commands are for this database.</summary>
     public void Select(int database)
@@ -62,7 +62,7 @@ public sealed class KeyCommands(OutputBuffer output)
     /// <summary>A command as it is.</summary>
     public void Write(in Arguments request)
     {
-        Count++;
+        _commands.Count++;
         RequestWriter.Write(output, request);
     }
 
@@ -75,29 +75,7 @@ public sealed class KeyCommands(OutputBuffer output)
     }
 
     /// <summary>A key with its value and expiry; it may be there with another value.</summary>
-    public void Write(Entry entry)
-    {
-        if (entry.Type == DataType.String)
-        {
-            var expires = entry.ExpireAtMs != Database.NoExpiry;
-            Begin(expires ? 5 : 3);
-            RequestWriter.WriteArgument(output, "SET"u8);
-            RequestWriter.WriteArgument(output, entry.Key);
-            RequestWriter.WriteArgument(output, entry.Block.Value);
-            if (expires)
-            {
-                RequestWriter.WriteArgument(output, "PXAT"u8);
-                RequestWriter.WriteArgument(output, entry.ExpireAtMs);
-            }
-
-            return;
-        }
-
-        BeginPayload();
-        _rdb!.Byte(ValueWriter.TypeOf(entry));
-        _values!.Write(entry);
-        Restore(entry.Key, entry.ExpireAtMs);
-    }
+    public void Write(Entry entry) => ValueTypes.Of(entry.Type).Rewrite(entry, this);
 
     /// <summary>The same for a key that no other command is about until <see cref="FlushStrings"/>: short strings go together, which takes the other server half the time.</summary>
     public void Gather(Entry entry)
@@ -140,41 +118,52 @@ public sealed class KeyCommands(OutputBuffer output)
         {
             case SnapshotPartKind.Start:
                 _key = part.Key.Key.ToArray();
-                _isPayload = part.Key.Type == DataType.Stream && part.StreamBytes <= StreamPayloadMax;
-                if (!_isPayload)
+                _rewriter = ValueTypes.PartsOf(part.Key.Type).BeginRewrite(part, this);
+                if (_rewriter is not null)
                     break;
                 BeginPayload();
-                _rdb!.Byte(ValueWriter.TypeOfElements(part.Key.Type, fieldsExpire: false));
+                _rdb!.Byte(ValueWriter.TypeOf(part));
                 _values!.Write(part);
                 break;
-            case SnapshotPartKind.End when _isPayload:
+            case SnapshotPartKind.End when _rewriter is null:
+                _values!.Write(part);
                 Restore(_key, part.Key.ExpireAtMs);
                 break;
             case SnapshotPartKind.End:
                 End(part.Key);
                 break;
-            case var _ when _isPayload:
+            case var _ when _rewriter is null:
                 _values!.Write(part);
                 break;
-            case var _ when part.Key.Type == DataType.Stream:
-                _stream ??= new StreamCommands(this, output);
-                _stream.Write(_key, part);
-                break;
-            case SnapshotPartKind.Element when part.Key.Type == DataType.List:
-                AddElements(part.Entries, part.EntryCount);
-                break;
             default:
-                AddElement(part.Key.Type, part.Element);
+                _rewriter.RewritePart(_key, part, this);
                 break;
         }
     }
 
-    /// <summary>Begins a command of so many arguments, its name included.</summary>
-    internal void Begin(int argumentCount)
+    void ICommandOutput.Restore(Entry entry)
     {
-        Count++;
-        RequestWriter.WriteHeader(output, argumentCount);
+        BeginPayload();
+        _rdb!.Byte(ValueWriter.TypeOf(entry));
+        _values!.Write(entry);
+        Restore(entry.Key, entry.ExpireAtMs);
     }
+
+    void ICommandOutput.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
+
+    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
+
+    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        RequestWriter.WriteArgument(_elements, first);
+        _argumentCount++;
+        EndElement(second);
+    }
+
+    void ICommandOutput.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+        Attributes.AddConsumer(key, group, consumer, seenAtMs);
+
+    private void Begin(int argumentCount) => _commands.Begin(argumentCount);
 
     private void BeginPayload()
     {
@@ -203,76 +192,29 @@ public sealed class KeyCommands(OutputBuffer output)
         RequestWriter.WriteArgument(output, "ABSTTL"u8);
     }
 
-    private void AddElements(ReadOnlySpan<byte> entries, int count)
+    private void EndElement(ReadOnlySpan<byte> lastArgument)
     {
-        _values ??= new ValueWriter(new RdbOutput(_payload, checksum: false, compress: false));
-        var pack = _values.ToListpack(entries, count);
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
-            Add(DataType.List, Listpack.Get(pack, at).AsBytes(scratch));
+        RequestWriter.WriteArgument(_elements, lastArgument);
+        if (++_argumentCount >= ArgumentsMax || _elements.Length >= ElementBytesMax)
+            FlushBatch();
     }
 
-    private void AddElement(DataType type, Entry element)
-    {
-        switch (type)
-        {
-            case DataType.Hash:
-                AddExpiry(element);
-                Add(type, element.Key);
-                Add(type, element.Block.Value);
-                break;
-            case DataType.ZSet:
-                // Enough for the longest double in its shortest form that is exact.
-                Span<byte> score = stackalloc byte[32];
-                Utf8Formatter.TryFormat(BinaryPrimitives.ReadDoubleLittleEndian(element.Block.Value), score, out var length);
-                Add(type, score[..length]);
-                Add(type, element.Key);
-                break;
-            default:
-                Add(type, element.Key);
-                break;
-        }
-    }
-
-    /// <summary>When a field expires is told behind the command that adds it.</summary>
-    private void AddExpiry(Entry field)
-    {
-        if (field.ExpireAtMs == Database.NoExpiry)
-            return;
-        _expiryCount++;
-        RequestWriter.WriteHeader(_expiries, 6);
-        RequestWriter.WriteArgument(_expiries, "HPEXPIREAT"u8);
-        RequestWriter.WriteArgument(_expiries, _key);
-        RequestWriter.WriteArgument(_expiries, field.ExpireAtMs);
-        RequestWriter.WriteArgument(_expiries, "FIELDS"u8);
-        RequestWriter.WriteArgument(_expiries, "1"u8);
-        RequestWriter.WriteArgument(_expiries, field.Key);
-    }
-
-    private void Add(DataType type, ReadOnlySpan<byte> argument)
-    {
-        RequestWriter.WriteArgument(_elements, argument);
-        _argumentCount++;
-        if ((_argumentCount >= ArgumentsMax || _elements.Length >= ElementBytesMax) && (_argumentCount % 2 == 0 || type is DataType.Set or DataType.List))
-            Flush(type);
-    }
-
-    private void Flush(DataType type)
+    private void FlushBatch()
     {
         if (_argumentCount == 0)
             return;
         Begin(2 + _argumentCount);
-        RequestWriter.WriteArgument(output, type switch { DataType.Hash => "HSET"u8, DataType.ZSet => "ZADD"u8, DataType.Set => "SADD"u8, _ => "RPUSH"u8 });
+        RequestWriter.WriteArgument(output, _batchCommand);
         RequestWriter.WriteArgument(output, _key);
         _elements.MoveTo(output);
-        _expiries.MoveTo(output);
-        Count += _expiryCount;
-        (_argumentCount, _expiryCount) = (0, 0);
+        _argumentCount = 0;
+        _afterBatch.MoveTo(_commands);
     }
 
     private void End(Entry key)
     {
-        Flush(key.Type);
+        FlushBatch();
+        _rewriter = null;
         if (key.ExpireAtMs == Database.NoExpiry)
             return;
         Begin(3);

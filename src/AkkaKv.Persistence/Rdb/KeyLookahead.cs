@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Values.Types;
+
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>

@@ -1,15 +1,10 @@
+using AkkaKv.Keyspace.Values.Types;
+
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Passes over what a module has written, a part at a time: parts name their kind, and the last one says that it is the last.</summary>
 internal sealed class ModuleSkipper(RdbLimits limits)
 {
-    private const int EndPart = 0;
-    private const int SignedPart = 1;
-    private const int UnsignedPart = 2;
-    private const int FloatPart = 3;
-    private const int DoublePart = 4;
-    private const int StringPart = 5;
-
     private const int ClassSize = 4;
 
     private readonly StringReader _strings = new(limits);
@@ -25,9 +20,9 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         name = "";
         if (!cursor.TryNumber(out var number) || !cursor.TryNumber(out var kind) || !cursor.TryNumber(out _))
             return false;
-        if (kind != UnsignedPart)
+        if (kind != (ulong)ModuleFieldKind.Unsigned)
             throw new RdbRefusedException("data of a module that do not say when they were written");
-        name = ModuleName.Of(number);
+        name = ModuleId.NameOf(number);
         IsInside = true;
         return true;
     }
@@ -52,25 +47,13 @@ internal sealed class ModuleSkipper(RdbLimits limits)
             return true;
         }
 
-        if (!cursor.TryNumber(out var kind))
+        if (!ModuleValueReader.TryField(ref cursor, _strings, out var kind, out _, out _))
             return false;
-        switch (kind)
-        {
-            case EndPart:
-                if (_classes > 0)
-                    _classes--;
-                IsInside = _awaitsClass = _classes > 0;
-                return true;
-            case SignedPart or UnsignedPart:
-                return cursor.TryNumber(out _);
-            case FloatPart:
-                return cursor.TryBytes(sizeof(float), out _);
-            case DoublePart:
-                return cursor.TryBytes(sizeof(double), out _);
-            case StringPart:
-                return _strings.TryRead(ref cursor, out _);
-            default:
-                throw new RdbRefusedException($"data of a module with a part of the unknown kind {kind}");
-        }
+        if (kind != ModuleFieldKind.End)
+            return true;
+        if (_classes > 0)
+            _classes--;
+        IsInside = _awaitsClass = _classes > 0;
+        return true;
     }
 }

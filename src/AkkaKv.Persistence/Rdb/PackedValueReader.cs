@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
@@ -21,6 +22,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private readonly PackedValueReader _packed = new(sink);
     private readonly StreamValueReader _stream = new(sink, limits);
 
+    private ModuleValueReader? _module;
     private byte _type;
     private ulong _remaining;
     private long _expiryBaseMs;
@@ -69,9 +71,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 IsInside = _stream.TryBegin(type, key, facts, ref cursor);
                 return IsInside;
             case RdbValueType.Module:
-                if (!cursor.TryNumber(out var module))
-                    return false;
-                throw new RdbRefusedException($"a value of the module type \"{ModuleName.Of(module)}\", which cannot be loaded");
+                return TryBeginModule(key, facts, ref cursor);
             default:
                 throw new RdbUnknownException($"value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
         }
@@ -80,6 +80,15 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Reads the next unit of the value that was begun.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
+        if (_module is not null)
+        {
+            if (!_module.TryContinue(ref cursor))
+                return false;
+            if (_module.IsComplete)
+                (_module, IsInside) = (null, false);
+            return true;
+        }
+
         if (_type is RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5)
         {
             if (!_stream.TryContinue(ref cursor))
@@ -100,6 +109,20 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         IsInside = false;
         sink.EndValue();
+    }
+
+    private bool TryBeginModule(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    {
+        if (!cursor.TryNumber(out var id))
+            return false;
+        var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
+        if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
+            throw new RdbRefusedException($"a value of the module type \"{name}\", which cannot be loaded");
+        if (version > type.Version)
+            throw new RdbRefusedException($"a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}");
+        _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
+        IsInside = true;
+        return true;
     }
 
     private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)

@@ -80,7 +80,7 @@ public sealed class StoreDump
     private void WritePart(int database, in SnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
-            BeginKey(database, ValueWriter.TypeOfElements(part.Key.Type, part.NextFieldExpiryMs != Database.NoExpiry), part.Key);
+            BeginKey(database, ValueWriter.TypeOf(part), part.Key);
         _values.Write(part);
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
-using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
 using ScoreText = AkkaKv.Persistence.Rdb.Packed.ScoreText;
 
@@ -16,7 +16,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// by element, into a structure that is large from the start if it will be. Keys and elements that occur twice are refused.
 /// </summary>
 /// <param name="database">Where the first keys go.</param>
-public class ValueLoader(Database database) : IRdbValueSink
+public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
     /// <summary>Counts of elements are from outside: so many have room made for them, and the structure grows by itself beyond.</summary>
     private const long LargestReserve = 1 << 20;
@@ -281,6 +281,30 @@ public class ValueLoader(Database database) : IRdbValueSink
             _key = [];
     }
 
+    ModuleOperations? IModuleValueSink.FindModule(string name) => ValueTypes.FindModule(name);
+
+    void IModuleValueSink.OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts)
+    {
+        Begin(type.Type, key, 0, facts);
+        if (_isSkipped)
+            return;
+        CheckIsNew();
+        try
+        {
+            type.Load(Database, key, fields);
+            if (!fields.IsEmpty)
+                throw new InvalidDataException("it has too many fields");
+        }
+        catch (InvalidDataException problem)
+        {
+            throw new RdbRefusedException($"a damaged value of the module type \"{type.ModuleName}\": {problem.Message}");
+        }
+
+        _place = Database.PlaceOf(Database.Find(key));
+        OnCreated();
+        EndValue();
+    }
+
     /// <summary>Whether a key is left out.</summary>
     protected virtual bool Skips(in RdbKeyFacts facts) => false;
 
@@ -330,30 +354,10 @@ public class ValueLoader(Database database) : IRdbValueSink
     {
         if (_isCreated)
             return;
-        Span<byte> empty = stackalloc byte[Math.Max(Listpack.EmptySize, Intset.EmptySize)];
-        if (_type == DataType.Stream)
-        {
-            CheckIsNew();
-            _place = Database.PlaceOf(Database.CreateStream(Key).Entry);
-            OnCreated();
-        }
-        else if (_type == DataType.Set)
-        {
-            Intset.Initialize(empty);
-            Create(ValueLayout.Integers, empty[..Intset.EmptySize]);
-        }
-        else
-        {
-            Listpack.Initialize(empty);
-            Create(ValueLayout.Packed, empty[..Listpack.EmptySize]);
-        }
-
-        var room = Math.Min(_count, LargestReserve);
-        if (_type == DataType.Hash)
-            new HashEditor(_place).Reserve(room);
-        else if (_type == DataType.Set && _count > Limits.SetMaxIntsetEntries)
-            new SetEditor(_place).Reserve(room);
-        else if (_type == DataType.ZSet)
-            new SortedSetEditor(_place).Grow(room);
+        CheckIsNew();
+        var collection = (ICollectionOperations)ValueTypes.Of(_type);
+        _place = collection.CreateEmpty(Database, Key);
+        OnCreated();
+        collection.Reserve(_place, _count, Math.Min(_count, LargestReserve), Limits);
     }
 }

@@ -4,6 +4,7 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Strings;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
@@ -188,7 +189,7 @@ internal static class EnumerationCommands
                 return;
             }
 
-            if (!collector.HasTypeName || TypeNames.Is(entry.Type, collector.TypeName))
+            if (!collector.HasTypeName || Ascii.EqualsIgnoreCase(ValueTypes.Of(entry.Type).Name, collector.TypeName))
             {
                 collector.Reply.Bulk(key);
                 collector.Count++;

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
@@ -40,7 +41,7 @@ internal static class ExistenceCommands
     public static void Type(CommandContext context)
     {
         Entry entry = context.LookupQuiet(context.Args[1]);
-        context.Reply.SimpleString(entry.Exists ? TypeNames.Of(entry.Type) : "none"u8);
+        context.Reply.SimpleString(entry.Exists ? ValueTypes.Of(entry.Type).Name : "none"u8);
     }
 
     private static void Remove(CommandContext context, bool inBackground)

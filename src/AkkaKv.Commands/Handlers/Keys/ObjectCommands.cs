@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
@@ -10,9 +11,6 @@ internal static class ObjectCommands
     // Redis keeps one shared object for each of the numbers below this, and shows this count for it.
     private const long SharedIntegers = 10_000;
     private const long SharedReferenceCount = int.MaxValue;
-
-    // Up to here Redis allocates a string together with its object's header.
-    private const int EmbeddedLengthMax = 44;
 
     /// <summary>OBJECT ENCODING key.</summary>
     public static void Encoding(CommandContext context)
@@ -80,23 +78,8 @@ internal static class ObjectCommands
         return entry.Exists;
     }
 
-    /// <summary>The encoding that Redis 7.0 would have chosen. Strings are always bytes here; small lists and small sets of strings are compact, which Redis 7.0 does not know.</summary>
-    internal static ReadOnlySpan<byte> EncodingOf(Entry entry) => entry.Type switch
-    {
-        DataType.String => EncodingOfString(entry),
-        DataType.List => "quicklist"u8,
-        DataType.Set => entry.IsIntset ? "intset"u8 : "hashtable"u8,
-        DataType.ZSet => entry.IsCompact ? "listpack"u8 : "skiplist"u8,
-        DataType.Hash when entry.IsCompact && entry.HasExpiringFields => "listpackex"u8,
-        DataType.Hash => entry.IsCompact ? "listpack"u8 : "hashtable"u8,
-        _ => "stream"u8,
-    };
-
-    private static ReadOnlySpan<byte> EncodingOfString(Entry entry) =>
-        entry.Form == StringForm.Raw ? "raw"u8
-        : IsInteger(entry, out _) ? "int"u8
-        : entry.StringValue.Length <= EmbeddedLengthMax ? "embstr"u8
-        : "raw"u8;
+    /// <summary>What OBJECT ENCODING answers.</summary>
+    internal static ReadOnlySpan<byte> EncodingOf(Entry entry) => ValueTypes.Of(entry.Type).EncodingOf(entry);
 
     private static bool IsInteger(Entry entry, out long number)
     {

@@ -18,11 +18,11 @@ internal unsafe struct ExpiringHashRoot
     /// <summary>The fields that expire, by time.</summary>
     public TreeRoot Expiries;
 
-    /// <summary>See <see cref="StructuredValues.FreeSome"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(ExpiringHashRoot* root, NativeHeap heap, ref int budget) =>
         new CountedTree(&root->Expiries, heap).FreeSome(ref budget, ownsElements: false) && HashRoot.FreeSome(&root->Hash, heap, ref budget);
 
-    /// <summary>See <see cref="StructuredValues.Copy"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(ExpiringHashRoot* source, ExpiringHashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         var before = heap.UsedBytes;

@@ -14,10 +14,10 @@ internal unsafe struct HashRoot
     /// <summary>Bytes of the heap that fields and table take.</summary>
     public long Bytes;
 
-    /// <summary>See <see cref="StructuredValues.FreeSome"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(HashRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Fields, heap, ref budget);
 
-    /// <summary>See <see cref="StructuredValues.Copy"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(HashRoot* source, HashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

@@ -25,7 +25,7 @@ internal unsafe struct ListRoot
     /// <summary>While snapshots walk the list: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
     public uint SnapshotLink;
 
-    /// <summary>See <see cref="StructuredValues.FreeSome"/>. A node costs as much as one element: freeing it does not look at its elements.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>. A node costs as much as one element: freeing it does not look at its elements.</summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
     {
         while (!root->First.IsNull)
@@ -40,7 +40,7 @@ internal unsafe struct ListRoot
         return true;
     }
 
-    /// <summary>See <see cref="StructuredValues.Copy"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(ListRoot* source, ListRoot* target, NativeHeap heap)
     {
         *target = default;

@@ -14,10 +14,10 @@ internal unsafe struct SetRoot
     /// <summary>Bytes of the heap that members and table take.</summary>
     public long Bytes;
 
-    /// <summary>See <see cref="StructuredValues.FreeSome"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(SetRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Members, heap, ref budget);
 
-    /// <summary>See <see cref="StructuredValues.Copy"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(SetRoot* source, SetRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

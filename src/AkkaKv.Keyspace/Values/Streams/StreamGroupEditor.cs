@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
@@ -38,7 +39,7 @@ public readonly unsafe ref struct StreamGroupEditor
         BeginChange(group);
         var before = Heap.UsedBytes;
         var detached = StreamRoot.Detach(Root, group.Element, Heap, _place.Hasher);
-        Root->Bytes += Heap.UsedBytes - before - detached.Cost - StructuredValues.CostOf(detached);
+        Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypes.StructureOf(detached).CostOf(detached);
         if (Root->SnapshotLink != 0)
             Heap.Walks.Keep(Root->SnapshotLink, detached);
         else

@@ -35,7 +35,7 @@ internal unsafe struct StreamRoot
     /// <summary>While snapshots walk the stream: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
     public uint SnapshotLink;
 
-    /// <summary>See <see cref="StructuredValues.FreeSome"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
     public static bool FreeSome(StreamRoot* root, NativeHeap heap, ref int budget)
     {
         var nodes = new IdTree(&root->Nodes, heap);
@@ -59,7 +59,7 @@ internal unsafe struct StreamRoot
         return table.FreeSome(GroupState.Free, ref budget);
     }
 
-    /// <summary>See <see cref="StructuredValues.Copy"/>.</summary>
+    /// <summary>See <see cref="Types.IStructureOperations.Copy"/>.</summary>
     public static void Copy(StreamRoot* source, StreamRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         target->Nodes = default;

@@ -1,15 +1,15 @@
 using System.Buffers.Binary;
 using AkkaKv.Keyspace.Snapshots;
-using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 
-namespace AkkaKv.Persistence.Rdb;
+namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>Writes streams in the form of Redis 7.0: nodes as they are, the state, then each group with what is pending, and its consumers.</summary>
-internal static class StreamWriter
+internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);
 
-    public static void Write(RdbOutput output, StreamView stream)
+    public static void Write(IValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.NodeCount);
         for (var nodes = stream.Nodes; nodes.MoveNext();)
@@ -20,7 +20,7 @@ internal static class StreamWriter
     }
 
     /// <summary>Writes a node; their number stands before the first.</summary>
-    public static void WriteNode(RdbOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
+    public static void WriteNode(IValueOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
     {
         Span<byte> id = stackalloc byte[IdSize];
         Put(id, masterId);
@@ -29,7 +29,7 @@ internal static class StreamWriter
     }
 
     /// <summary>Writes what stands behind the nodes; the groups follow.</summary>
-    public static void WriteState(RdbOutput output, StreamView stream)
+    public static void WriteState(IValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.Length);
         WriteId(output, stream.LastId);
@@ -40,7 +40,7 @@ internal static class StreamWriter
     }
 
     /// <summary>Writes the next part of a group.</summary>
-    public static void WritePart(RdbOutput output, in StreamGroupPart part)
+    public static void WritePart(IValueOutput output, in StreamGroupPart part)
     {
         switch (part.Kind)
         {
@@ -64,7 +64,7 @@ internal static class StreamWriter
         }
     }
 
-    private static void WriteGroup(RdbOutput output, StreamGroup group)
+    private static void WriteGroup(IValueOutput output, StreamGroup group)
     {
         BeginGroup(output, group.Name, group.LastId, group.EntriesRead, group.PendingCount);
         for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
@@ -78,7 +78,7 @@ internal static class StreamWriter
         }
     }
 
-    private static void BeginGroup(RdbOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
+    private static void BeginGroup(IValueOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
     {
         output.String(name);
         WriteId(output, lastId);
@@ -86,28 +86,28 @@ internal static class StreamWriter
         output.Number((ulong)pendingCount);
     }
 
-    private static void WriteDelivery(RdbOutput output, in StreamDelivery delivery)
+    private static void WriteDelivery(IValueOutput output, in StreamDelivery delivery)
     {
         WriteRawId(output, delivery.Id);
         output.Int64(delivery.DeliveredAtMs);
         output.Number((ulong)delivery.Deliveries);
     }
 
-    private static void BeginConsumer(RdbOutput output, ReadOnlySpan<byte> name, long seenAtMs, long pendingCount)
+    private static void BeginConsumer(IValueOutput output, ReadOnlySpan<byte> name, long seenAtMs, long pendingCount)
     {
         output.String(name);
         output.Int64(seenAtMs);
         output.Number((ulong)pendingCount);
     }
 
-    private static void WriteRawId(RdbOutput output, StreamId id)
+    private static void WriteRawId(IValueOutput output, StreamId id)
     {
         Span<byte> bytes = stackalloc byte[IdSize];
         Put(bytes, id);
         output.Bytes(bytes);
     }
 
-    private static void WriteId(RdbOutput output, StreamId id)
+    private static void WriteId(IValueOutput output, StreamId id)
     {
         output.Number(id.Ms);
         output.Number(id.Sequence);

@@ -1,8 +1,6 @@
-using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Packed;
 
-namespace AkkaKv.Persistence.Rdb;
+namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>
 /// A list as the nodes that a list of Redis has in a file: entries of a listpack, or one long element by itself, which is a plain node. Where our own nodes have no such element, they are

@@ -1,24 +1,19 @@
 using AkkaKv.Keyspace.Snapshots;
-using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Streams;
-using AkkaKv.Protocol;
+using AkkaKv.Keyspace.Values.Types;
 
-namespace AkkaKv.Persistence.Rdb;
+namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// Writes a stream that is visited in parts as the commands that make it elsewhere, none of which takes long there. When a consumer was last seen goes with the
-/// <see cref="KeyAttributes"/>.
+/// Writes a stream that is visited in parts as the commands that make it elsewhere, none of which takes long there.
 /// </summary>
-/// <param name="commands">Begins and counts the commands.</param>
-/// <param name="output">Where they go.</param>
-internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
+/// <param name="commands">Where the commands go.</param>
+internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
 {
     private byte[] _group = [];
     private byte[] _consumer = [];
     private long _seenAtMs;
 
-    /// <summary>Writes the next part.</summary>
-    public void Write(ReadOnlySpan<byte> key, in SnapshotPart part)
+    public void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output)
     {
         switch (part.Kind)
         {
@@ -29,7 +24,7 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
                 SetState(key, part.Stream);
                 break;
             case SnapshotPartKind.Group:
-                Write(key, part.Group);
+                Write(key, part.Group, output);
                 break;
         }
     }
@@ -48,8 +43,8 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
             WriteId(place.Id);
             foreach (var field in new StreamEntry(node, place))
             {
-                RequestWriter.WriteArgument(output, field.Name.AsBytes(scratch));
-                RequestWriter.WriteArgument(output, field.Value.AsBytes(scratch));
+                commands.Argument(field.Name.AsBytes(scratch));
+                commands.Argument(field.Value.AsBytes(scratch));
             }
         }
     }
@@ -60,22 +55,22 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
         {
             // An entry that is removed at once leaves an empty stream.
             Begin("XADD"u8, key, 7);
-            RequestWriter.WriteArgument(output, "MAXLEN"u8);
-            RequestWriter.WriteArgument(output, "0"u8);
-            RequestWriter.WriteArgument(output, "0-1"u8);
-            RequestWriter.WriteArgument(output, "x"u8);
-            RequestWriter.WriteArgument(output, "x"u8);
+            commands.Argument("MAXLEN"u8);
+            commands.Argument("0"u8);
+            commands.Argument("0-1"u8);
+            commands.Argument("x"u8);
+            commands.Argument("x"u8);
         }
 
         Begin("XSETID"u8, key, 7);
         WriteId(stream.LastId);
-        RequestWriter.WriteArgument(output, "ENTRIESADDED"u8);
-        RequestWriter.WriteArgument(output, stream.EntriesAdded);
-        RequestWriter.WriteArgument(output, "MAXDELETEDID"u8);
+        commands.Argument("ENTRIESADDED"u8);
+        commands.Argument(stream.EntriesAdded);
+        commands.Argument("MAXDELETEDID"u8);
         WriteId(stream.MaxDeletedId);
     }
 
-    private void Write(ReadOnlySpan<byte> key, in StreamGroupPart part)
+    private void Write(ReadOnlySpan<byte> key, in StreamGroupPart part, ICommandOutput output)
     {
         switch (part.Kind)
         {
@@ -83,22 +78,22 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
                 _group = part.Name.ToArray();
                 BeginGroup("CREATE"u8, key, 7);
                 WriteId(part.LastId);
-                RequestWriter.WriteArgument(output, "ENTRIESREAD"u8);
-                RequestWriter.WriteArgument(output, part.EntriesRead);
+                commands.Argument("ENTRIESREAD"u8);
+                commands.Argument(part.EntriesRead);
                 break;
             case StreamGroupPartKind.Consumer:
                 _consumer = part.Name.ToArray();
                 BeginGroup("CREATECONSUMER"u8, key, 5);
-                RequestWriter.WriteArgument(output, _consumer);
+                commands.Argument(_consumer);
                 _seenAtMs = part.SeenAtMs;
-                commands.Attributes.AddConsumer(key, _group, _consumer, _seenAtMs);
+                output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.ConsumerPending:
                 foreach (var delivery in part.Deliveries)
                     Claim(key, delivery);
 
                 // A claim counts as a sign of life.
-                commands.Attributes.AddConsumer(key, _group, _consumer, _seenAtMs);
+                output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
         }
     }
@@ -106,37 +101,37 @@ internal sealed class StreamCommands(KeyCommands commands, OutputBuffer output)
     private void Claim(ReadOnlySpan<byte> key, in StreamDelivery delivery)
     {
         Begin("XCLAIM"u8, key, 12);
-        RequestWriter.WriteArgument(output, _group);
-        RequestWriter.WriteArgument(output, _consumer);
-        RequestWriter.WriteArgument(output, "0"u8);
+        commands.Argument(_group);
+        commands.Argument(_consumer);
+        commands.Argument("0"u8);
         WriteId(delivery.Id);
-        RequestWriter.WriteArgument(output, "TIME"u8);
-        RequestWriter.WriteArgument(output, delivery.DeliveredAtMs);
-        RequestWriter.WriteArgument(output, "RETRYCOUNT"u8);
-        RequestWriter.WriteArgument(output, delivery.Deliveries);
-        RequestWriter.WriteArgument(output, "FORCE"u8);
-        RequestWriter.WriteArgument(output, "JUSTID"u8);
+        commands.Argument("TIME"u8);
+        commands.Argument(delivery.DeliveredAtMs);
+        commands.Argument("RETRYCOUNT"u8);
+        commands.Argument(delivery.Deliveries);
+        commands.Argument("FORCE"u8);
+        commands.Argument("JUSTID"u8);
     }
 
     private void Begin(ReadOnlySpan<byte> command, ReadOnlySpan<byte> key, int argumentCount)
     {
         commands.Begin(argumentCount);
-        RequestWriter.WriteArgument(output, command);
-        RequestWriter.WriteArgument(output, key);
+        commands.Argument(command);
+        commands.Argument(key);
     }
 
     private void BeginGroup(ReadOnlySpan<byte> subcommand, ReadOnlySpan<byte> key, int argumentCount)
     {
         commands.Begin(argumentCount);
-        RequestWriter.WriteArgument(output, "XGROUP"u8);
-        RequestWriter.WriteArgument(output, subcommand);
-        RequestWriter.WriteArgument(output, key);
-        RequestWriter.WriteArgument(output, _group);
+        commands.Argument("XGROUP"u8);
+        commands.Argument(subcommand);
+        commands.Argument(key);
+        commands.Argument(_group);
     }
 
     private void WriteId(StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextLength];
-        RequestWriter.WriteArgument(output, text[..id.Write(text)]);
+        commands.Argument(text[..id.Write(text)]);
     }
 }

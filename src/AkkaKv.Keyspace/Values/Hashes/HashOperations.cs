@@ -1,0 +1,151 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Hashes;
+
+/// <summary>The operations of hashes, with and without fields that expire.</summary>
+internal sealed unsafe class HashOperations : TableOperations, ICollectionOperations
+{
+    public override DataType Type => DataType.Hash;
+
+    public override ReadOnlySpan<byte> Name => "hash"u8;
+
+    internal override uint RedisNumber => 4;
+
+    protected override ReadOnlySpan<byte> AddCommand => "HSET"u8;
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => !entry.IsCompact ? "hashtable"u8 : entry.HasExpiringFields ? "listpackex"u8 : "listpack"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => database.ReadHash(entry).Count == 0;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry) => !entry.IsCompact && database.ReadHash(entry).Count > LazyFreeThreshold;
+
+    public override bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => entry.HasExpiringFields
+        ? ExpiringHashRoot.FreeSome((ExpiringHashRoot*)entry.ValueAddress, heap, ref budget)
+        : HashRoot.FreeSome(RootOf(entry), heap, ref budget);
+
+    public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        if (entry.HasExpiringFields)
+            ExpiringHashRoot.Copy((ExpiringHashRoot*)entry.ValueAddress, (ExpiringHashRoot*)copy.ValueAddress, heap, hasher);
+        else
+            HashRoot.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+    }
+
+    public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public override TableRoot* TableOf(EntryBlock entry) => &RootOf(entry)->Fields;
+
+    public override TableRoot* MovableElementsOf(EntryBlock entry) => TableOf(entry);
+
+    public override byte RdbTypeOfParts(in SnapshotPart start) => start.NextFieldExpiryMs == Database.NoExpiry ? RdbValueType.Hash : RdbValueType.HashMetadata;
+
+    public override void SavePart(in SnapshotPart part, IValueOutput output)
+    {
+        var fieldsExpire = part.NextFieldExpiryMs != Database.NoExpiry;
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            if (fieldsExpire)
+                output.Int64(part.NextFieldExpiryMs);
+            output.Number((ulong)part.Count);
+        }
+        else if (part.Kind == SnapshotPartKind.Element)
+        {
+            if (fieldsExpire)
+                SaveExpiry(part.Element.ExpireAtMs, part.NextFieldExpiryMs, output);
+            output.String(part.Element.Key);
+            output.String(part.Element.Block.Value);
+        }
+    }
+
+    public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output)
+    {
+        var field = part.Element;
+        if (field.ExpireAtMs != Database.NoExpiry)
+        {
+            var command = output.AfterBatch;
+            command.Begin(6);
+            command.Argument("HPEXPIREAT"u8);
+            command.Argument(key);
+            command.Argument(field.ExpireAtMs);
+            command.Argument("FIELDS"u8);
+            command.Argument("1"u8);
+            command.Argument(field.Key);
+        }
+
+        output.AddToBatch(field.Key, field.Block.Value);
+    }
+
+    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    {
+        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
+        Listpack.Initialize(empty);
+        return database.Create(key, Type, ValueLayout.Packed, empty);
+    }
+
+    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits) => new HashEditor(place).Reserve(room);
+
+    internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+        if (entry.IsCompact)
+            database.EditHash(entry).Expand();
+    }
+
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        foreach (var field in ViewOf(entry))
+        {
+            var pair = default(ValueDigest);
+            pair.Mix(field.Name.AsBytes(scratch));
+            pair.Mix(field.Value.AsBytes(scratch));
+            if (field.ExpireAtMs != Database.NoExpiry)
+                pair.Xor("!!hexpire!!"u8);
+            digest.Xor(pair);
+        }
+    }
+
+    internal override byte RdbTypeOf(Entry entry) => entry.HasExpiringFields
+        ? entry.IsCompact ? RdbValueType.HashListpackExpiry : RdbValueType.HashMetadata
+        : entry.IsCompact ? RdbValueType.HashListpack : RdbValueType.Hash;
+
+    internal override void Save(Entry entry, IValueOutput output)
+    {
+        var hash = ViewOf(entry);
+        var fieldsExpire = entry.HasExpiringFields;
+        var nextExpiryMs = fieldsExpire ? hash.NextFieldExpiryMs : Database.NoExpiry;
+        if (fieldsExpire)
+            output.Int64(nextExpiryMs);
+        if (entry.IsCompact)
+        {
+            // The place of a packed value may be larger than the value.
+            output.String(hash.Pack[..Listpack.TotalBytes(hash.Pack)]);
+            return;
+        }
+
+        output.Number((ulong)hash.Count);
+        foreach (var field in hash)
+        {
+            if (fieldsExpire)
+                SaveExpiry(field.ExpireAtMs, nextExpiryMs, output);
+            output.String(field.Name);
+            output.String(field.Value);
+        }
+    }
+
+    internal override string ExampleCommand(string key, int number) => $"HSET {key} field-{number} {number}";
+
+    private static HashRoot* RootOf(EntryBlock entry) => (HashRoot*)entry.ValueAddress;
+
+    /// <summary>A view for enumerating, which needs no hasher.</summary>
+    private static HashView ViewOf(Entry entry) => new(entry.Block, null!);
+
+    /// <summary>Relative to the first expiry of the hash, plus one; 0: the field does not expire.</summary>
+    private static void SaveExpiry(long expireAtMs, long nextExpiryMs, IValueOutput output) =>
+        output.Number(expireAtMs == Database.NoExpiry ? 0 : (ulong)(expireAtMs - nextExpiryMs + 1));
+}

@@ -1,0 +1,147 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Lists;
+
+/// <summary>The operations of lists. A large one is saved and moved a node at a time.</summary>
+internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, ICollectionOperations
+{
+    private const long WalkedFromNodes = 16;
+
+    // The kinds of nodes in RDB files.
+    private const ulong PlainNode = 1;
+    private const ulong PackedNode = 2;
+
+    public override DataType Type => DataType.List;
+
+    public override ReadOnlySpan<byte> Name => "list"u8;
+
+    internal override uint RedisNumber => 1;
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => "quicklist"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => database.ReadList(entry).Count == 0;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry)
+    {
+        var nodes = 0;
+        for (var pieces = database.ReadList(entry).Pieces; nodes <= LazyFreeThreshold && pieces.MoveNext();)
+            nodes++;
+        return nodes > LazyFreeThreshold;
+    }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => ListRoot.FreeSome(RootOf(entry), heap, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => ListRoot.Copy(RootOf(entry), RootOf(copy), heap);
+
+    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public TableRoot* TableOf(EntryBlock entry) => null;
+
+    public TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes;
+
+    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+
+    public void MarkAll(EntryBlock entry, byte bit, byte marks)
+    {
+        for (var node = RootOf(entry)->First; !node.IsNull; node = node.Next)
+            node.SnapshotMarks = (byte)((node.SnapshotMarks & ~bit) | (marks & bit));
+    }
+
+    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new ListWalk(contents, entry, bit, heap);
+
+    public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.ListQuicklist2;
+
+    public void SavePart(in SnapshotPart part, IValueOutput output)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+            output.Number((ulong)part.Count);
+        else if (part.Kind == SnapshotPartKind.Element)
+            SaveNode(part.Entries, part.EntryCount, output);
+    }
+
+    public IPartRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
+    {
+        output.BeginBatches("RPUSH"u8);
+        return new Rewriter();
+    }
+
+    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    {
+        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
+        Listpack.Initialize(empty);
+        return database.Create(key, Type, ValueLayout.Packed, empty);
+    }
+
+    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits)
+    {
+        // A list grows a node at a time.
+    }
+
+    internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+        // Every list shows the same encoding.
+    }
+
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        foreach (var element in new ListView(entry.Block))
+            digest.Mix(element.AsBytes(scratch));
+    }
+
+    internal override byte RdbTypeOf(Entry entry) => RdbValueType.ListQuicklist2;
+
+    internal override void Save(Entry entry, IValueOutput output)
+    {
+        var list = new ListView(entry.Block);
+        var count = 0UL;
+        for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
+            count++;
+        output.Number(count);
+        for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
+        {
+            if (nodes.IsPlain)
+            {
+                output.Number(PlainNode);
+                output.String(nodes.Element);
+            }
+            else
+            {
+                SaveNode(nodes.Entries, nodes.Count, output);
+            }
+        }
+    }
+
+    internal override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
+
+    internal override string ExampleCommand(string key, int number) => $"RPUSH {key} {number} element-{number:D60}";
+
+    private static ListRoot* RootOf(EntryBlock entry) => (ListRoot*)entry.ValueAddress;
+
+    private static void SaveNode(ReadOnlySpan<byte> entries, int count, IValueOutput output)
+    {
+        output.Number(PackedNode);
+        output.Listpack(entries, count);
+    }
+
+    private sealed class Rewriter : IPartRewriter
+    {
+        private readonly ListpackBuffer _buffer = new();
+
+        public void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output)
+        {
+            var pack = _buffer.Wrap(part.Entries, part.EntryCount);
+            Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+            for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+                output.AddToBatch(Listpack.Get(pack, at).AsBytes(scratch));
+        }
+    }
+}

@@ -1,0 +1,21 @@
+namespace AkkaKv.Keyspace.Values.Packed;
+
+/// <summary>Makes whole listpacks of entries that lack a head and an end, in one array that is used again.</summary>
+internal sealed class ListpackBuffer
+{
+    private const int LargestKept = 1 << 20;
+
+    private byte[] _pack = [];
+
+    /// <summary>A listpack of the entries; valid until the next call.</summary>
+    public ReadOnlySpan<byte> Wrap(ReadOnlySpan<byte> entries, int count)
+    {
+        var length = entries.Length + Listpack.EmptySize;
+        var pack = _pack.Length >= length ? _pack : new byte[Math.Max(length, 16 * 1024)];
+        if (pack.Length <= LargestKept)
+            _pack = pack;
+        Listpack.Initialize(pack);
+        Listpack.InsertEncoded(pack, Listpack.HeadSize, entries, count);
+        return pack.AsSpan(0, length);
+    }
+}

@@ -1,0 +1,135 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.SortedSets;
+
+/// <summary>The operations of sorted sets.</summary>
+internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionOperations
+{
+    // Enough for any double with 17 digits.
+    private const int ScoreLengthMax = 32;
+
+    public override DataType Type => DataType.ZSet;
+
+    public override ReadOnlySpan<byte> Name => "zset"u8;
+
+    internal override uint RedisNumber => 3;
+
+    protected override ReadOnlySpan<byte> AddCommand => "ZADD"u8;
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => entry.IsCompact ? "listpack"u8 : "skiplist"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => database.ReadSortedSet(entry).Count == 0;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry) => !entry.IsCompact && database.ReadSortedSet(entry).Count > LazyFreeThreshold;
+
+    public override bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => LargeSortedSet.FreeSome(RootOf(entry), heap, ref budget);
+
+    public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) =>
+        LargeSortedSet.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+
+    public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public override TableRoot* TableOf(EntryBlock entry) => &RootOf(entry)->Table;
+
+    /// <summary>None: the tree points at the members, too.</summary>
+    public override TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.SortedSet2;
+
+    public override void SavePart(in SnapshotPart part, IValueOutput output)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            output.Number((ulong)part.Count);
+        }
+        else if (part.Kind == SnapshotPartKind.Element)
+        {
+            output.String(part.Element.Key);
+            output.Double(ScoreOf(part.Element));
+        }
+    }
+
+    public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output)
+    {
+        Span<byte> score = stackalloc byte[ScoreLengthMax];
+        Utf8Formatter.TryFormat(ScoreOf(part.Element), score, out var length);
+        output.AddToBatch(score[..length], part.Element.Key);
+    }
+
+    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    {
+        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
+        Listpack.Initialize(empty);
+        return database.Create(key, Type, ValueLayout.Packed, empty);
+    }
+
+    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits) => new SortedSetEditor(place).Grow(room);
+
+    internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+        if (entry.IsCompact)
+            database.EditSortedSet(entry).Expand();
+    }
+
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> score = stackalloc byte[ScoreLengthMax];
+        foreach (var element in ViewOf(entry))
+        {
+            var pair = default(ValueDigest);
+            pair.Mix(element.Member.AsBytes(scratch));
+            pair.Mix(score[..WriteForDigest(element.Score, score)]);
+            digest.Xor(pair);
+        }
+    }
+
+    internal override byte RdbTypeOf(Entry entry) => entry.IsCompact ? RdbValueType.SortedSetListpack : RdbValueType.SortedSet2;
+
+    internal override void Save(Entry entry, IValueOutput output)
+    {
+        if (entry.IsCompact)
+        {
+            // The place of a packed value may be larger than the value.
+            output.String(entry.Block.Value[..Listpack.TotalBytes(entry.Block.Value)]);
+            return;
+        }
+
+        // From the highest to the lowest, as in Redis: a loader that inserts them finds the place of each at once.
+        var set = ViewOf(entry);
+        output.Number((ulong)set.Count);
+        for (var walk = set.Walk(set.Count - 1, long.MaxValue, downwards: true); walk.MoveNext();)
+        {
+            output.String(walk.Member);
+            output.Double(walk.Score);
+        }
+    }
+
+    internal override string ExampleCommand(string key, int number) => $"ZADD {key} {number}.1 member-{number}";
+
+    private static SortedSetRoot* RootOf(EntryBlock entry) => (SortedSetRoot*)entry.ValueAddress;
+
+    /// <summary>A view for enumerating, which needs neither hasher nor heap.</summary>
+    private static SortedSetView ViewOf(Entry entry) => new(entry.Block, null!, null!);
+
+    private static double ScoreOf(Entry element) => BinaryPrimitives.ReadDoubleLittleEndian(element.Block.Value);
+
+    /// <summary>A score as C's "%.17g" writes it.</summary>
+    private static int WriteForDigest(double score, Span<byte> target)
+    {
+        if (double.IsInfinity(score))
+            return Encoding.ASCII.GetBytes(score > 0 ? "inf" : "-inf", target);
+        score.TryFormat(target, out var length, "g17", CultureInfo.InvariantCulture);
+        return length;
+    }
+}

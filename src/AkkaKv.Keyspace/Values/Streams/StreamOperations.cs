@@ -1,0 +1,117 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>The operations of streams, with their consumer groups.</summary>
+internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations, ICollectionOperations
+{
+    private const long WalkedFromNodes = 16;
+
+    // Much may be pending in the groups although few entries are left.
+    private const long WalkedFromBytes = 64 * 1024;
+
+    // A stream of up to so many bytes is moved as one payload: that is quicker, and holds up nobody for long.
+    private const long PayloadBytesMax = 8 * 1024 * 1024;
+
+    public override DataType Type => DataType.Stream;
+
+    public override ReadOnlySpan<byte> Name => "stream"u8;
+
+    internal override uint RedisNumber => 6;
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => "stream"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry) => database.ReadStream(entry).NodeCount > LazyFreeThreshold;
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => StreamRoot.FreeSome(RootOf(entry), heap, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => StreamRoot.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+
+    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public TableRoot* TableOf(EntryBlock entry) => null;
+
+    public TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->Nodes.Count >= WalkedFromNodes || CostOf(entry) >= WalkedFromBytes;
+
+    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+
+    public void MarkAll(EntryBlock entry, byte bit, byte marks) => StreamRoot.MarkAll(RootOf(entry), bit, marks);
+
+    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new StreamWalk(contents, entry, bit, heap);
+
+    public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.StreamListpacks2;
+
+    public void SavePart(in SnapshotPart part, IValueOutput output)
+    {
+        switch (part.Kind)
+        {
+            case SnapshotPartKind.Start:
+                output.Number((ulong)part.Count);
+                break;
+            case SnapshotPartKind.Element:
+                StreamSaver.WriteNode(output, part.StreamNodeId, part.Entries);
+                break;
+            case SnapshotPartKind.Stream:
+                StreamSaver.WriteState(output, part.Stream);
+                break;
+            case SnapshotPartKind.Group:
+                StreamSaver.WritePart(output, part.Group);
+                break;
+        }
+    }
+
+    public IPartRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output) =>
+        start.StreamBytes <= PayloadBytesMax ? null : new StreamRewriter(output.Commands);
+
+    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.PlaceOf(database.CreateStream(key).Entry);
+
+    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits)
+    {
+        // A stream grows a node at a time.
+    }
+
+    internal override bool IsExpanded(Entry entry) => true;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+        // A stream has no compact encoding.
+    }
+
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> id = stackalloc byte[StreamId.MaxTextLength];
+        foreach (var item in ViewOf(entry).Range(StreamId.Min, StreamId.Max))
+        {
+            // The id as "ms.sequence".
+            var length = item.Id.Write(id);
+            id[..length].Replace((byte)'-', (byte)'.');
+            digest.Mix(id[..length]);
+            foreach (var field in item)
+            {
+                digest.Mix(field.Name.AsBytes(scratch));
+                digest.Mix(field.Value.AsBytes(scratch));
+            }
+        }
+    }
+
+    internal override byte RdbTypeOf(Entry entry) => RdbValueType.StreamListpacks2;
+
+    internal override void Save(Entry entry, IValueOutput output) => StreamSaver.Write(output, ViewOf(entry));
+
+    internal override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
+
+    internal override string ExampleCommand(string key, int number) => $"XADD {key} {number}-1 field {number}";
+
+    private static StreamRoot* RootOf(EntryBlock entry) => (StreamRoot*)entry.ValueAddress;
+
+    /// <summary>A view for enumerating, which needs no hasher.</summary>
+    private static StreamView ViewOf(Entry entry) => new(entry.Block, null!);
+}

@@ -1,0 +1,55 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Strings;
+
+/// <summary>The operations of strings. GET and SET use none of them.</summary>
+internal sealed class StringOperations : TypeOperations
+{
+    // Up to here Redis allocates a string together with its object's header.
+    private const int EmbeddedLengthMax = 44;
+
+    public override DataType Type => DataType.String;
+
+    public override ReadOnlySpan<byte> Name => "string"u8;
+
+    internal override uint RedisNumber => 0;
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) =>
+        entry.Form == StringForm.Raw ? "raw"u8
+        : entry.Form == StringForm.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
+        : entry.StringValue.Length <= EmbeddedLengthMax ? "embstr"u8
+        : "raw"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry) => false;
+
+    internal override bool IsExpanded(Entry entry) => false;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+        // A string's encoding follows from its bytes and its form, which is moved with the access clock.
+    }
+
+    internal override void Digest(Entry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);
+
+    internal override byte RdbTypeOf(Entry entry) => RdbValueType.String;
+
+    internal override void Save(Entry entry, IValueOutput output) => output.String(entry.StringValue);
+
+    internal override void Rewrite(Entry entry, ICommandOutput output)
+    {
+        var command = output.Commands;
+        var expires = entry.ExpireAtMs != Database.NoExpiry;
+        command.Begin(expires ? 5 : 3);
+        command.Argument("SET"u8);
+        command.Argument(entry.Key);
+        command.Argument(entry.StringValue);
+        if (!expires)
+            return;
+        command.Argument("PXAT"u8);
+        command.Argument(entry.ExpireAtMs);
+    }
+
+    internal override string ExampleCommand(string key, int number) => $"APPEND {key} {number}";
+}

@@ -1,0 +1,15 @@
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>What the reader of RDB files needs to build a value of one of Redis's own collection types, in whichever encoding it comes.</summary>
+internal interface ICollectionOperations
+{
+    /// <summary>Adds a key, which must not be there, with an empty value.</summary>
+    ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key);
+
+    /// <summary>Prepares an empty value for the elements that will come.</summary>
+    /// <param name="place">The value.</param>
+    /// <param name="count">How many the file announces.</param>
+    /// <param name="room">For how many of them memory may be taken now.</param>
+    /// <param name="limits">The limits of the compact encodings.</param>
+    void Reserve(ValuePlace place, long count, long room, EncodingLimits limits);
+}

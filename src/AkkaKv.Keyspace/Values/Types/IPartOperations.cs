@@ -1,0 +1,39 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>
+/// The operations of a type whose large values are saved and moved in parts, with commands executed in between. A value of any other type is copied,
+/// saved and moved in one piece.
+/// </summary>
+internal unsafe interface IPartOperations : IStructureOperations
+{
+    /// <summary>Whether copying or visiting the structure in one piece would take long: then snapshots walk it.</summary>
+    bool IsWorthWalking(EntryBlock entry);
+
+    /// <summary>Where the structure keeps its number among <see cref="ValueWalks"/>.</summary>
+    uint* SnapshotLinkOf(EntryBlock entry);
+
+    /// <summary>Sets one snapshot's bit in the marks of everything in the structure.</summary>
+    void MarkAll(EntryBlock entry, byte bit, byte marks);
+
+    /// <summary>Begins a snapshot's walk through the structure.</summary>
+    ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
+
+    /// <summary>The <see cref="RdbValueType"/> of what <see cref="SavePart"/> writes for the value that begins with this part.</summary>
+    byte RdbTypeOfParts(in SnapshotPart start);
+
+    /// <summary>Writes a part as RDB files have it. All parts come, in their order.</summary>
+    void SavePart(in SnapshotPart part, IValueOutput output);
+
+    /// <summary>Begins to write a value as commands. Null: its parts are saved into the payload of one RESTORE instead.</summary>
+    IPartRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
+}
+
+/// <summary>Writes one large value as commands, none of which takes long on the server that executes it.</summary>
+internal interface IPartRewriter
+{
+    /// <summary>Writes the next of the parts between the value's start and its end.</summary>
+    void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
+}

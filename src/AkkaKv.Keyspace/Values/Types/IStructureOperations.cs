@@ -1,0 +1,29 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>
+/// The memory of a type whose values can be structures: the root is the value in the key's block, and everything else lies in blocks of the same heap.
+/// These are called only for an entry that <see cref="EntryBlock.IsStructured"/>.
+/// </summary>
+internal unsafe interface IStructureOperations
+{
+    /// <summary>
+    /// Frees the blocks of a structure until <paramref name="budget"/>, about one for each element, is used up. True when only the root is left; until then
+    /// nothing else may be done with it.
+    /// </summary>
+    bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
+
+    /// <summary>Gives <paramref name="copy"/>, whose root is a bytewise copy of <paramref name="entry"/>'s, blocks of its own in <paramref name="heap"/>.</summary>
+    void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
+
+    /// <summary>Bytes of native memory that the structure takes beside its root.</summary>
+    long CostOf(EntryBlock entry);
+
+    /// <summary>The hash table of the structure's elements; null if it has none.</summary>
+    TableRoot* TableOf(EntryBlock entry);
+
+    /// <summary>The table of the elements that <see cref="Compaction"/> may move to defragment memory; null if the blocks must stay where they are.</summary>
+    TableRoot* MovableElementsOf(EntryBlock entry);
+}

@@ -1,0 +1,31 @@
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>The number by which RDB files name a module's type: nine characters of six bits, then ten bits of a version.</summary>
+internal static class ModuleId
+{
+    private const int Length = 9;
+    private const int VersionBits = 10;
+    private const int CharacterBits = 6;
+    private const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+    /// <summary>The number of a name and a version.</summary>
+    public static ulong Of(string name, int version)
+    {
+        if (name.Length != Length || !name.All(Characters.Contains) || version >> VersionBits != 0)
+            throw new ArgumentException($"RDB files cannot name the module type {name}, version {version}.");
+        var number = 0UL;
+        foreach (var character in name)
+            number = (number << CharacterBits) | (uint)Characters.IndexOf(character);
+        return (number << VersionBits) | (uint)version;
+    }
+
+    /// <summary>The version in a number.</summary>
+    public static int VersionOf(ulong number) => (int)(number & ((1 << VersionBits) - 1));
+
+    /// <summary>The name in a number.</summary>
+    public static string NameOf(ulong number) => string.Create(Length, number >> VersionBits, static (name, rest) =>
+    {
+        for (var index = Length - 1; index >= 0; index--, rest >>= CharacterBits)
+            name[index] = Characters[(int)(rest & ((1 << CharacterBits) - 1))];
+    });
+}

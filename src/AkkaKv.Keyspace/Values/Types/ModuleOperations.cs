@@ -1,0 +1,34 @@
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>A type that Redis has as a module: RDB files hold its name and version, then fields that each say of which kind they are.</summary>
+/// <param name="moduleName">The nine characters by which files name the type, such as <c>ReJSON-RL</c>.</param>
+/// <param name="version">The version of the fields that are saved. Later versions are refused.</param>
+internal abstract class ModuleOperations(string moduleName, int version) : TypeOperations
+{
+    private readonly ulong _id = ModuleId.Of(moduleName, version);
+
+    /// <summary>The name in files.</summary>
+    public string ModuleName => ModuleId.NameOf(_id);
+
+    /// <summary>The latest version that <see cref="Load"/> knows.</summary>
+    public int Version => ModuleId.VersionOf(_id);
+
+    /// <summary>OBJ_MODULE.</summary>
+    internal sealed override uint RedisNumber => 5;
+
+    /// <summary>Adds a key, which is not there, with the value of these fields. It must take all of them.</summary>
+    /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
+    public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
+
+    internal sealed override byte RdbTypeOf(Entry entry) => RdbValueType.Module;
+
+    internal sealed override void Save(Entry entry, IValueOutput output)
+    {
+        output.Number(_id);
+        SaveFields(entry, new ModuleFieldWriter(output));
+        output.Number((ulong)ModuleFieldKind.End);
+    }
+
+    /// <summary>Writes the fields of a value.</summary>
+    protected abstract void SaveFields(Entry entry, ModuleFieldWriter fields);
+}

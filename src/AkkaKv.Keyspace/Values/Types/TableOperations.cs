@@ -1,0 +1,51 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>What hashes, sets and sorted sets have in common: a large value is a hash table of elements, and snapshots walk that table.</summary>
+internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IPartRewriter
+{
+    // A smaller table is copied or visited too quickly to hold anybody up.
+    private const long WalkedFromElements = 512;
+
+    /// <summary>The command that adds elements.</summary>
+    protected abstract ReadOnlySpan<byte> AddCommand { get; }
+
+    public abstract bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
+
+    public abstract void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
+
+    public abstract long CostOf(EntryBlock entry);
+
+    public abstract TableRoot* TableOf(EntryBlock entry);
+
+    public abstract TableRoot* MovableElementsOf(EntryBlock entry);
+
+    public abstract byte RdbTypeOfParts(in SnapshotPart start);
+
+    public abstract void SavePart(in SnapshotPart part, IValueOutput output);
+
+    public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
+
+    public bool IsWorthWalking(EntryBlock entry) => TableOf(entry)->Count >= WalkedFromElements;
+
+    public uint* SnapshotLinkOf(EntryBlock entry) => &TableOf(entry)->SnapshotLink;
+
+    public void MarkAll(EntryBlock entry, byte bit, byte marks)
+    {
+        for (var elements = new TableEnumerator(TableOf(entry)); elements.MoveNext();)
+            elements.Current.Mark(bit, marks);
+    }
+
+    public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new TableWalk(contents, entry, bit, heap);
+
+    public IPartRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
+    {
+        output.BeginBatches(AddCommand);
+        return this;
+    }
+
+    internal sealed override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
+}

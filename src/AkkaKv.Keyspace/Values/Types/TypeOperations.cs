@@ -1,0 +1,58 @@
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>
+/// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in <see cref="ValueTypes"/>.
+/// No operation has a default, so a type that lacks one does not compile.
+/// </summary>
+/// <remarks>
+/// A value that lies in its key's block is freed, measured, copied and defragmented as bytes. A type whose values have further blocks also implements
+/// <see cref="IStructureOperations"/>, and <see cref="IPartOperations"/> if snapshots visit them in parts. A type that Redis has as a module derives from
+/// <see cref="ModuleOperations"/>, which adds loading; the others implement <see cref="ICollectionOperations"/> for the reader of Redis's own encodings.
+/// </remarks>
+public abstract class TypeOperations
+{
+    /// <summary>Redis frees a value of more allocations than this in its background thread (lazyfree.c).</summary>
+    public const long LazyFreeThreshold = 64;
+
+    /// <summary>The type's number in the header of an entry.</summary>
+    public abstract DataType Type { get; }
+
+    /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
+    public abstract ReadOnlySpan<byte> Name { get; }
+
+    /// <summary>The number that Redis has for the type in memory; a value's digest begins with it.</summary>
+    internal abstract uint RedisNumber { get; }
+
+    /// <summary>What OBJECT ENCODING answers: the encoding that Redis 7.0 would have chosen.</summary>
+    public abstract ReadOnlySpan<byte> EncodingOf(Entry entry);
+
+    /// <summary>Whether the value is empty and keys of this type vanish with their last element.</summary>
+    public abstract bool HoldsNothing(Database database, Entry entry);
+
+    /// <summary>Whether Redis would free the value in the background, which is what INFO's <c>lazyfreed_objects</c> counts.</summary>
+    public abstract bool CountsAsLazyFree(Database database, Entry entry);
+
+    /// <summary>Whether the value has left its compact encoding; it does not return to that when it shrinks.</summary>
+    internal abstract bool IsExpanded(Entry entry);
+
+    /// <summary>Makes a moved value leave its compact encoding, because the original had. Does nothing if clients cannot tell the difference.</summary>
+    internal abstract void Expand(Database database, Entry entry);
+
+    /// <summary>Adds the content of the value to a digest, as Redis does (debug.c).</summary>
+    internal abstract void Digest(Entry entry, ref ValueDigest digest);
+
+    /// <summary>The <see cref="RdbValueType"/> of what <see cref="Save"/> writes.</summary>
+    internal abstract byte RdbTypeOf(Entry entry);
+
+    /// <summary>Writes the value as RDB files and DUMP have it. The entry may be one of a snapshot.</summary>
+    internal abstract void Save(Entry entry, IValueOutput output);
+
+    /// <summary>Writes the commands that make the key, with its expiry, on another server, where it may exist with another value.</summary>
+    internal abstract void Rewrite(Entry entry, ICommandOutput output);
+
+    /// <summary>
+    /// A command that creates a value (number 0) or adds to it (1, 2, …). The self-test of the table builds small and large values with it and runs every
+    /// other operation on them.
+    /// </summary>
+    internal abstract string ExampleCommand(string key, int number);
+}

@@ -1,0 +1,42 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>Twenty bytes that SHA-1 hashes are mixed into, as in Redis's DEBUG DIGEST.</summary>
+[InlineArray(Size)]
+internal struct ValueDigest
+{
+    private const int Size = 20;
+
+    /// <summary>Creating one takes longer than hashing an element with it.</summary>
+    [ThreadStatic]
+    private static IncrementalHash? _sha1;
+
+    private byte _first;
+
+    /// <summary>Adds data so that the order of what is added does not count.</summary>
+    public void Xor(ReadOnlySpan<byte> data)
+    {
+        Span<byte> hash = stackalloc byte[Size];
+        Hash(data, hash);
+        for (var index = 0; index < Size; index++)
+            this[index] ^= hash[index];
+    }
+
+    /// <summary>Adds data so that the order of what is added counts.</summary>
+    public void Mix(ReadOnlySpan<byte> data)
+    {
+        Xor(data);
+        Span<byte> hash = stackalloc byte[Size];
+        Hash(this, hash);
+        hash.CopyTo(this);
+    }
+
+    private static void Hash(ReadOnlySpan<byte> data, Span<byte> hash)
+    {
+        var sha1 = _sha1 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA1);
+        sha1.AppendData(data);
+        sha1.GetHashAndReset(hash);
+    }
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Keyspace.Values.Sets;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Strings;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>The table of value types: the operations of each <see cref="DataType"/>.</summary>
+public static class ValueTypes
+{
+    // In the order of DataType.
+    private static readonly TypeOperations[] Table = Checked(
+    [
+        new StringOperations(),
+        new ListOperations(),
+        new SetOperations(),
+        new SortedSetOperations(),
+        new HashOperations(),
+        new StreamOperations(),
+    ]);
+
+    // Cast once, so that a command on a large value pays for no cast.
+    private static readonly IStructureOperations?[] Structures = Array.ConvertAll(Table, type => type as IStructureOperations);
+    private static readonly IPartOperations?[] Parts = Array.ConvertAll(Table, type => type as IPartOperations);
+
+    /// <summary>The operations of a type.</summary>
+    public static TypeOperations Of(DataType type) => Table[(int)type];
+
+    /// <summary>The operations on the blocks of a value that is a structure.</summary>
+    internal static IStructureOperations StructureOf(EntryBlock entry)
+    {
+        Debug.Assert(entry.IsStructured);
+        return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IStructureOperations));
+    }
+
+    /// <summary>Whether snapshots can visit values of a type in parts.</summary>
+    internal static bool HasParts(DataType type) => Parts[(int)type] is not null;
+
+    /// <summary>The operations of a type that <see cref="HasParts"/>.</summary>
+    internal static IPartOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IPartOperations));
+
+    /// <summary>The type that RDB files have under a module's name; null if there is none.</summary>
+    internal static ModuleOperations? FindModule(string name) => Table.OfType<ModuleOperations>().FirstOrDefault(type => type.ModuleName == name);
+
+    private static TypeOperations[] Checked(TypeOperations[] table) =>
+        table.Select(type => type.Type).SequenceEqual(Enum.GetValues<DataType>()) && (int)table[^1].Type == table.Length - 1
+            ? table
+            : throw new InvalidOperationException("The table of value types must have one row for each DataType, in its order and without gaps.");
+
+    private static UnreachableException Lacks(DataType type, string operations) => new($"The value type {type} does not implement {operations}.");
+}

@@ -1,0 +1,13 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>A sink that also takes values of module types. A file with such a value is refused for any other sink.</summary>
+internal interface IModuleValueSink
+{
+    /// <summary>The type that files have under this name; null if the sink does not take it.</summary>
+    ModuleOperations? FindModule(string name);
+
+    /// <summary>A key with all the fields of its value.</summary>
+    void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts);
+}

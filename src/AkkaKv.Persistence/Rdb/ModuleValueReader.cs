@@ -1,0 +1,57 @@
+using System.Buffers.Binary;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>Reads one value of a module type a field at a time, and hands it to the sink when it is complete.</summary>
+internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations type, byte[] key, RdbKeyFacts facts, int version, StringReader strings)
+{
+    private readonly ModuleFields _fields = new(version);
+
+    /// <summary>Whether the sink has got the value.</summary>
+    public bool IsComplete { get; private set; }
+
+    /// <summary>Reads the next field, or the mark of the end.</summary>
+    public bool TryContinue(ref RdbCursor cursor)
+    {
+        if (!TryField(ref cursor, strings, out var kind, out var bits, out var text))
+            return false;
+        IsComplete = kind == ModuleFieldKind.End;
+        if (IsComplete)
+            sink.OnModuleValue(type, key, _fields, facts);
+        else
+            _fields.Add(kind, bits, text);
+        return true;
+    }
+
+    /// <summary>Reads a field of any module: its kind, and the bits of a number or the text of a string.</summary>
+    public static bool TryField(ref RdbCursor cursor, StringReader strings, out ModuleFieldKind kind, out ulong bits, out ReadOnlySpan<byte> text)
+    {
+        bits = 0;
+        text = default;
+        var hasKind = cursor.TryNumber(out var number);
+        kind = (ModuleFieldKind)number;
+        if (!hasKind)
+            return false;
+        switch (kind)
+        {
+            case ModuleFieldKind.End:
+                return true;
+            case ModuleFieldKind.Signed or ModuleFieldKind.Unsigned:
+                return cursor.TryNumber(out bits);
+            case ModuleFieldKind.Float:
+                if (!cursor.TryBytes(sizeof(float), out var four))
+                    return false;
+                bits = BinaryPrimitives.ReadUInt32LittleEndian(four);
+                return true;
+            case ModuleFieldKind.Double:
+                var isRead = cursor.TryInt64(out var eight);
+                bits = (ulong)eight;
+                return isRead;
+            case ModuleFieldKind.String:
+                return strings.TryRead(ref cursor, out text);
+            default:
+                throw new RdbRefusedException($"data of a module with a part of the unknown kind {number}");
+        }
+    }
+}
