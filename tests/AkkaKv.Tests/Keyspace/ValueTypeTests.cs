@@ -1,0 +1,198 @@
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Persistence;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+
+namespace AkkaKv.Tests.Keyspace;
+
+/// <summary>The self-test of the table of value types: every operation of every type, on a small and a large value made by the type's example command.</summary>
+public sealed class ValueTypeTests : IDisposable
+{
+    private const int Small = 3;
+    private const int Large = 3000;
+
+    private readonly TestNode _node = new();
+
+    public static TheoryData<DataType> Types => [.. Enum.GetValues<DataType>()];
+
+    public static TheoryData<DataType, int> Values
+    {
+        get
+        {
+            var values = new TheoryData<DataType, int>();
+            foreach (var type in Enum.GetValues<DataType>())
+            {
+                values.Add(type, Small);
+                values.Add(type, Large);
+            }
+
+            return values;
+        }
+    }
+
+    private Database Database => _node.Store[0];
+
+    private Entry Value => Database.Find("hello"u8);
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void Types_fit_the_header_and_have_names_of_their_own()
+    {
+        var types = Enum.GetValues<DataType>().Select(ValueTypes.Of).ToList();
+        Assert.InRange(types.Count, 1, 16);
+        Assert.Distinct(types.Select(type => Encoding.ASCII.GetString(type.Name).ToLowerInvariant()));
+        Assert.Distinct(types.OfType<ModuleOperations>().Select(type => type.ModuleName));
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void A_value_shows_its_type_and_encoding(DataType type, int size)
+    {
+        Fill(type, size);
+        var operations = ValueTypes.Of(type);
+        var name = Encoding.ASCII.GetString(operations.Name);
+        Assert.Equal(name, _node.Line("TYPE hello"));
+        Assert.Contains("hello", _node.Line($"SCAN 0 TYPE {name}"), StringComparison.Ordinal);
+        Assert.NotEmpty(_node.Do("OBJECT", "ENCODING", "hello").Text);
+        Assert.False(operations.HoldsNothing(Database, Value));
+        Assert.False(operations.CountsAsLazyFree(Database, Value) && size == Small);
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void A_copy_is_equal_and_independent(DataType type, int size)
+    {
+        var digest = Fill(type, size);
+        Run("COPY hello copy");
+        Add(type, size);
+        Assert.NotEqual(digest, DataDigest.OfValue(Value));
+        Run("DEL hello");
+        Reclaim();
+        Assert.Equal(digest, DataDigest.OfValue(Database.Find("copy"u8)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void What_a_value_measures_is_what_its_removal_frees(DataType type, int size)
+    {
+        // The table of keys may gain or lose a bucket meanwhile.
+        const int Bucket = 64;
+        Run("SET other 1");
+        var before = Database.UsedMemory;
+        Fill(type, size);
+        Assert.InRange(Value.MemoryUsage - (Database.UsedMemory - before), -Bucket, Bucket);
+        Run("DEL hello");
+        Reclaim();
+        Assert.InRange(Database.UsedMemory - before, 0, Bucket);
+    }
+
+    [Theory]
+    [MemberData(nameof(Types))]
+    public void Defragmenting_and_expanding_change_no_content(DataType type)
+    {
+        // Neighbours that go leave the pages sparse.
+        for (var number = 0; number < Large; number++)
+        {
+            foreach (var key in (string[])["gone1", "gone2", "hello", "gone3"])
+                Add(type, number, key);
+        }
+
+        Run("DEL gone1 gone2 gone3");
+        Reclaim();
+        var digest = DataDigest.OfValue(Value);
+        var budget = int.MaxValue;
+        Assert.True(Database.Compact(ref budget));
+        Assert.Equal(digest, DataDigest.OfValue(Value));
+
+        Run("DEL hello");
+        digest = Fill(type, Small);
+        ValueTypes.Of(type).Expand(Database, Value);
+        Assert.Equal(digest, DataDigest.OfValue(Value));
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void A_value_is_restored_from_its_dump(DataType type, int size)
+    {
+        var digest = Fill(type, size);
+        Assert.True(DumpPayload.TryLoad(DumpPayload.Create(Value, compress: true).Span, Database, "restored"u8));
+        Assert.Equal(digest, DataDigest.OfValue(Database.Find("restored"u8)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void A_snapshot_saves_a_value_as_it_was_although_it_changes(DataType type, int size)
+    {
+        Fill(type, size);
+        Run("PEXPIRE hello 100000");
+        foreach (var inParts in (bool[])[false, true])
+        {
+            var digest = DataDigest.Of(_node.Store);
+            var file = new OutputBuffer();
+            using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
+            var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+            do
+                Add(type, size++);
+            while (!dump.Continue(1000));
+
+            using var loaded = new Store(16, hashSeed: 0x5EED);
+            var reader = new RdbReader(new StoreLoader(loaded));
+            reader.Feed(file.ToArray());
+            reader.Complete();
+            Assert.Equal(digest, DataDigest.Of(loaded));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Values))]
+    public void A_value_that_is_rewritten_as_commands_arrives_with_its_expiry_and_encoding(DataType type, int size)
+    {
+        Fill(type, size);
+        Run("PEXPIRE hello 100000");
+        foreach (var inParts in (bool[])[false, true])
+        {
+            using var target = NodeOf("b", First, Begun);
+            var connection = target.StartImport();
+            using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
+            var dump = new SlotDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+            while (!dump.IsComplete)
+                target.Send(connection, dump.WritePiece());
+            Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
+            target.Learn(Completed);
+
+            Assert.Equal(DataDigest.Of(_node.Store), DataDigest.Of(target.Store));
+            Assert.All((string[])["PEXPIRETIME hello", "OBJECT ENCODING hello"], question => Assert.Equal(_node.Line(question), target.Line(question)));
+        }
+    }
+
+    /// <summary>Makes the value of the key "hello" and returns its digest.</summary>
+    private string Fill(DataType type, int size)
+    {
+        for (var number = 0; number < size; number++)
+            Add(type, number);
+        Assert.Equal(type, Value.Type);
+
+        // Otherwise the operations on parts would go untested.
+        if (size == Large && ValueTypes.HasParts(type))
+            Assert.True(Value.Block.IsStructured && ValueTypes.PartsOf(type).IsWorthWalking(Value.Block));
+        return DataDigest.OfValue(Value);
+    }
+
+    private void Add(DataType type, int number, string key = "hello") => Run(ValueTypes.Of(type).ExampleCommand(key, number));
+
+    private void Run(string command) => Assert.DoesNotContain("(error)", _node.Line(command), StringComparison.Ordinal);
+
+    private void Reclaim()
+    {
+        while (_node.Store.ReclaimSome(100))
+        {
+        }
+    }
+}
