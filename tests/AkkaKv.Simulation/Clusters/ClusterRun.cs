@@ -100,6 +100,8 @@ internal sealed class ClusterRun
         var missing = _convergence.Await(_faults.Budget.MayNeedOperator ? OperatorPatienceMs : RecoveryMaxMs);
         if (missing is not null && _faults.Budget.MayNeedOperator)
             missing = new LossRecovery(_world, _convergence).Run(RecoveryMaxMs);
+        if (missing is not null && IncrementRepair.TryRun(_world))
+            missing = _convergence.Await(RecoveryMaxMs);
         Expect(missing, "convergence");
         _faults.Budget.Settle();
         _world.Trace.Note("world", "is in order");

@@ -50,6 +50,9 @@ internal sealed class Host
     /// <summary>How often in a row its process has exited before it served.</summary>
     public int FailedStarts { get; private set; }
 
+    /// <summary>Why its process last refused to start.</summary>
+    public string StartError { get; set; } = "";
+
     public HostProcess? Process { get; private set; }
 
     /// <summary>Whether the operator wants it to run.</summary>

@@ -91,7 +91,12 @@ internal sealed class HostProcess : IProcessShell
 
     public void OnStopRefused() => Log("refuses to stop", null);
 
-    public void ReportError(string message) => Log($"cannot start: {message}", null);
+    public void ReportError(string message)
+    {
+        if (!Life.IsOver)
+            _host.StartError = message;
+        Log($"cannot start: {message}", null);
+    }
 
     public void OnExited(ProcessExit exit)
     {
