@@ -9,8 +9,10 @@ public static partial class UnixFiles
     /// <summary>A name of its own, so that the resolver leaves this assembly's other calls of libc alone.</summary>
     private const string Library = "libc-files";
 
+    private const int NotPermitted = 1;
     private const int Interrupted = 4;
     private const int BadDescriptor = 9;
+    private const int AccessDenied = 13;
     private const int IsDirectory = 21;
     private const int InvalidArgument = 22;
 
@@ -46,6 +48,8 @@ public static partial class UnixFiles
         var descriptor = Open(directory, OpenReadOnly);
         if (descriptor < 0 && Marshal.GetLastPInvokeError() == IsDirectory)
             return;
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() is AccessDenied or NotPermitted)
+            throw new UnauthorizedAccessException($"Cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
         if (descriptor < 0)
             throw new IOException($"Cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
         try

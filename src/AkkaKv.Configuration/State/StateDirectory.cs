@@ -37,7 +37,7 @@ internal sealed class StateDirectory : IDisposable
     public bool IsShared => _lock is null;
 
     /// <summary>
-    /// Makes the directory if it is missing, checks that it can be written and keeps others out until disposed. Null if another one is to be used by now: then the configuration must be read
+    /// Makes the directory if it is missing, checks that it can be written, syncs what it finds there and keeps others out until disposed. Null if another one is to be used by now: then the configuration must be read
     /// again, as a part of it is there.
     /// </summary>
     /// <exception cref="NodeStartException">It cannot be made or written, or another process has it.</exception>
@@ -50,6 +50,7 @@ internal sealed class StateDirectory : IDisposable
         try
         {
             opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LookTimeMax);
+            DurableFiles.SyncFoundDirectory(machine.Disk, Path.GetDirectoryName(Path.GetFullPath(clusterFile))!);
             return opened;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -67,9 +68,9 @@ internal sealed class StateDirectory : IDisposable
         {
             DurableFiles.CreateDirectory(machine.Disk, settings.DataDir);
             if (settings.OwnsDataDir)
-                return new StateDirectory(TakeUnlessShared(machine, settings));
+                return Synced(machine.Disk, settings, TakeUnlessShared(machine, settings));
             if (settings.IsNamed)
-                return new StateDirectory(Take(machine, settings.StateDirectory));
+                return Synced(machine.Disk, settings, Take(machine, settings.StateDirectory));
             if (StateChoice.Of(machine.Disk, settings).HasOtherPort(settings))
                 Pause(machine, OwnerTimeMax);
             using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
@@ -77,7 +78,7 @@ internal sealed class StateDirectory : IDisposable
                 return null;
             IDiskFile held = Take(machine, settings.StateDirectory);
             NodeHome.Note(machine.Disk, settings.StateDirectory, settings.Name);
-            return new StateDirectory(held);
+            return Synced(machine.Disk, settings, held);
         }
         catch (UnauthorizedAccessException)
         {
@@ -90,6 +91,21 @@ internal sealed class StateDirectory : IDisposable
         catch (IOException e)
         {
             throw new NodeStartException($"akkakv.data-dir: {settings.StateDirectory} cannot be written: {e.Message}", e);
+        }
+    }
+
+    /// <summary>The last process may have ended between a rename and its fsync. This one must not act on a file that a loss of power could take back.</summary>
+    private static StateDirectory Synced(IDisk disk, NodeSettings settings, IDiskFile? held)
+    {
+        try
+        {
+            DurableFiles.SyncFoundDirectory(disk, settings.StateDirectory);
+            return new StateDirectory(held);
+        }
+        catch
+        {
+            held?.Dispose();
+            throw;
         }
     }
 

@@ -45,7 +45,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>The path of a file of it.</summary>
     public string PathOf(string name) => Path.Combine(DirectoryPath, name);
 
-    /// <summary>Reads the manifest from the disk. One single file of a Redis before 7 becomes the base of a new one.</summary>
+    /// <summary>Reads the manifest, and syncs it and its files, which a killed process may have left in the cache. One single file of a Redis before 7 becomes the base of a new one.</summary>
     /// <exception cref="AofFormatException">The manifest breaks a rule, or names a file that is not there.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
@@ -53,6 +53,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         lock (_gate)
         {
+            DurableFiles.SyncFoundDirectory(disk, DirectoryPath);
             _manifest = disk.FileExists(ManifestPath) ? AofManifest.Parse(disk.ReadAllBytes(ManifestPath)) : AofManifest.Empty;
             Upgrade();
             foreach (var file in _manifest.Loaded)
@@ -60,6 +61,8 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
                 if (!disk.FileExists(PathOf(file.Name)))
                     throw new AofFormatException($"the manifest names {file.Name}, which is not there");
             }
+
+            SyncFiles();
         }
     }
 
@@ -180,12 +183,22 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    private void Ensure()
+    private void Ensure() => DurableFiles.CreateDirectory(disk, DirectoryPath);
+
+    private void SyncFiles()
     {
-        if (disk.DirectoryExists(DirectoryPath))
+        if (_manifest.IsEmpty)
             return;
-        disk.CreateDirectory(DirectoryPath);
-        disk.SyncDirectory(_nodeDirectory);
+
+        // A node syncs the others before it names them, but an operator who copies them does not.
+        var last = _manifest.Increments is [.., var increment] ? increment : null;
+        DurableFiles.Sync(disk, ManifestPath);
+        foreach (var file in _manifest.Loaded.Where(file => file != last))
+            DurableFiles.Sync(disk, PathOf(file.Name));
+        if (last is null)
+            return;
+        using var appended = disk.Open(PathOf(last.Name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        DurableFiles.SyncFound(appended);
     }
 
     private void Upgrade()

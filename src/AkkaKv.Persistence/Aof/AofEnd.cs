@@ -11,6 +11,8 @@ public static class AofEnd
     /// <exception cref="IOException">The disk is broken.</exception>
     public static bool IsZeroed(IDiskFile file, long offset)
     {
+        if (TornBlock.IsAt(file, offset))
+            return true;
         var size = file.Length;
         Span<byte> bytes = stackalloc byte[AofChecksum.LineLengthMax];
         if (file.Read(bytes[..1], size - 1) == 0 || bytes[0] != 0)

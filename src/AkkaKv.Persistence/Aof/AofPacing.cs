@@ -61,7 +61,11 @@ public sealed class AofPacing
             return AofStep.Wait;
         }
 
-        var fsyncsAtOnce = isUrgent || (Policy == FsyncPolicy.Always && !IsFsyncSuspended);
+        // With always, only the last block may be unsynced: that is how a start tells an interrupted write from damage.
+        var isAlways = Policy == FsyncPolicy.Always && !IsFsyncSuspended;
+        if (isAlways && hasUnsynced && !IsFsyncing)
+            return AofStep.Fsync;
+        var fsyncsAtOnce = isUrgent || isAlways;
         if (waitingBytes > 0 && (fsyncsAtOnce || IsAwaited || waitingBytes >= GatherBytesMax || nowMs >= _writeFrom))
             return AofStep.Write;
         hasUnsynced &= !IsFsyncing;

@@ -24,12 +24,42 @@ public static class DurableFiles
         file.Sync();
     }
 
-    /// <summary>Creates a directory and its missing parents, and syncs their names.</summary>
+    /// <summary>Syncs a file that an earlier process may have written without syncing it. It must be open for reading and writing.</summary>
+    public static void SyncFound(IDiskFile file)
+    {
+        try
+        {
+            file.Sync();
+        }
+        catch (IOException)
+        {
+            // Linux now takes the pages for written, so the next start's fsync would succeed without writing them.
+            WriteAgain(file);
+            throw;
+        }
+    }
+
+    /// <summary>If a directory exists, syncs its name and the names in it. An earlier process may have ended between a rename and its fsync.</summary>
+    public static void SyncFoundDirectory(IDisk disk, string path)
+    {
+        if (!disk.DirectoryExists(path))
+            return;
+        CreateDirectory(disk, path);
+        SyncIfReadable(disk, path);
+    }
+
+    /// <summary>Creates a directory and its missing parents, and syncs their names. The name of one that exists is synced too, because whoever created it may not have got that far.</summary>
     public static void CreateDirectory(IDisk disk, string path)
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (disk.DirectoryExists(path) || Path.GetDirectoryName(path) is not { } parent)
+        if (Path.GetDirectoryName(path) is not { } parent)
             return;
+        if (disk.DirectoryExists(path))
+        {
+            SyncIfReadable(disk, parent);
+            return;
+        }
+
         CreateDirectory(disk, parent);
         disk.CreateDirectory(path);
         disk.SyncDirectory(parent);
@@ -74,6 +104,25 @@ public static class DurableFiles
         // On Unix the result of an IOException is errno, as far as it comes from the system.
         const int ErrnoMax = 4095;
         return !OperatingSystem.IsWindows() && error is IOException { HResult: > 0 and <= ErrnoMax } ? Marshal.GetPInvokeErrorMessage(error.HResult) : error.Message;
+    }
+
+    private static void SyncIfReadable(IDisk disk, string directory)
+    {
+        try
+        {
+            disk.SyncDirectory(directory);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // A user may be allowed only to pass through a directory. Then no process of that user has completed a change in it.
+        }
+    }
+
+    private static void WriteAgain(IDiskFile file)
+    {
+        var buffer = new byte[64 * 1024];
+        for (long at = 0; file.Read(buffer, at) is > 0 and var length; at += length)
+            file.Write(buffer.AsSpan(0, length), at);
     }
 
     private static void Write(IDisk disk, string path, string temporary, ReadOnlySpan<byte> bytes, UnixFileMode permissions)

@@ -9,6 +9,8 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="name">The file's name.</param>
 public sealed class StateFile(IDisk disk, string directory, string name)
 {
+    private bool _isDirectoryDurable;
+
     /// <summary>Where the file is.</summary>
     public string FilePath { get; } = Path.Combine(directory, name);
 
@@ -21,14 +23,14 @@ public sealed class StateFile(IDisk disk, string directory, string name)
     /// <summary>Replaces the content atomically. When this returns, the new content survives a loss of power.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
-        DurableFiles.CreateDirectory(disk, directory);
+        EnsureDirectory();
         DurableFiles.Write(disk, FilePath, bytes);
     }
 
     /// <summary>Replaces the content without waiting for the disk. After a loss of power the file may be old, new or damaged.</summary>
     public void WriteWithoutSync(ReadOnlySpan<byte> bytes)
     {
-        DurableFiles.CreateDirectory(disk, directory);
+        EnsureDirectory();
         disk.WriteAllBytes(FilePath + ".new", bytes);
         disk.Move(FilePath + ".new", FilePath, overwrite: true);
     }
@@ -40,5 +42,14 @@ public sealed class StateFile(IDisk disk, string directory, string name)
             return;
         disk.Delete(FilePath);
         disk.SyncDirectory(directory);
+    }
+
+    private void EnsureDirectory()
+    {
+        if (_isDirectoryDurable && disk.DirectoryExists(directory))
+            return;
+        _isDirectoryDurable = false;
+        DurableFiles.CreateDirectory(disk, directory);
+        _isDirectoryDurable = true;
     }
 }

@@ -31,6 +31,13 @@ internal sealed class AofFileReader
     /// </summary>
     public long End { get; }
 
+    /// <summary>Where the next checksum line is expected; null: the commands here may have none.</summary>
+    public long? NextBlockAt { get; set; }
+
+    /// <summary>Whether a block is expected at an offset, is the last one, and lacks a sector.</summary>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlock.IsAt(_file, offset);
+
     /// <summary>The checksum of a part of the file.</summary>
     /// <param name="offset">Where it begins.</param>
     /// <param name="length">Its length.</param>

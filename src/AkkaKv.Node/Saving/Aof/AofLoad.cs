@@ -98,10 +98,13 @@ internal sealed class AofLoad(
 
                 // An increment that could not be taken into use may follow the last one, without a command.
                 var last = files.FindLast(file => LengthOf(file) > 0);
+
+                // Redis and older releases write checksum lines neither in the manifest nor in increments.
+                var hasChecksums = AofChecksum.Begins(machine.Disk.ReadAllBytes(directory.ManifestPath));
                 foreach (var file in files)
                 {
                     path = directory.PathOf(file.Name);
-                    LoadFile(replay, path, isLast: file == last, cancellation);
+                    LoadFile(replay, path, isLast: file == last, beginsWithBlock: hasChecksums && file != directory.Manifest.Base, cancellation);
                     _filesLoaded++;
                 }
 
@@ -170,7 +173,7 @@ internal sealed class AofLoad(
         return null;
     }
 
-    private void LoadFile(AofReplay replay, string path, bool isLast, CancellationToken cancellation)
+    private void LoadFile(AofReplay replay, string path, bool isLast, bool beginsWithBlock, CancellationToken cancellation)
     {
         using var handle = machine.Disk.Open(path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var size = handle.Length;
@@ -181,7 +184,7 @@ internal sealed class AofLoad(
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
             throw new AofFormatException("the base does not begin like an RDB file");
         var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
-        var end = replay.Run(handle, from, size, bytes => Interlocked.Add(ref _loadedBytes, bytes), cancellation);
+        var end = replay.Run(handle, from, size, beginsWithBlock, bytes => Interlocked.Add(ref _loadedBytes, bytes), cancellation);
         if (end == size)
             return;
         if (!isLast)

@@ -56,18 +56,19 @@ internal sealed class AofReplay : IDisposable
     /// <param name="file">The file.</param>
     /// <param name="from">Where its commands begin.</param>
     /// <param name="size">Where it ends.</param>
+    /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that is lost.</param>
     /// <param name="progressed">Called with the number of bytes of each part that is done.</param>
     /// <param name="cancellation">Nobody wants the data any more.</param>
     /// <returns>Up to where it is whole: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. Nothing of a block that is cut short is executed.</returns>
     /// <exception cref="AofFormatException">It is damaged; the message says where. What stands before that has been executed.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
-    public long Run(IDiskFile file, long from, long size, Action<long>? progressed = null, CancellationToken cancellation = default)
+    public long Run(IDiskFile file, long from, long size, bool beginsWithBlock = false, Action<long>? progressed = null, CancellationToken cancellation = default)
     {
         var session = _engine.Connect(_host, "", "", NowMs);
         session.Kind = SessionKind.Master;
         session.IsAuthenticated = true;
-        var reader = new AofFileReader(file, from, size);
+        var reader = new AofFileReader(file, from, size) { NextBlockAt = beginsWithBlock ? from : null };
         size = reader.End;
         var wholeUntil = from;
         var (bufferAt, length) = (from, 0);
@@ -106,7 +107,12 @@ internal sealed class AofReplay : IDisposable
         (needed, isTorn) = (1, false);
         while (position < bytes.Length)
         {
-            var item = ScanAt(bytes[position..], bufferAt + position, out var length);
+            if (ScanAt(reader, bytes[position..], bufferAt + position, out var length) is not { } item)
+            {
+                isTorn = true;
+                break;
+            }
+
             if (item == AofItem.Incomplete)
             {
                 needed = length;
@@ -134,21 +140,24 @@ internal sealed class AofReplay : IDisposable
         return position;
     }
 
-    /// <summary>If an annotation is a checksum line, verifies its block before anything of that is executed. True: the file ends inside the block.</summary>
+    /// <summary>If an annotation is a checksum line, verifies its block before anything of that is executed. True: the write of the block was interrupted.</summary>
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))
             return false;
+        reader.NextBlockAt = offset;
         if (!AofChecksum.TryRead(bytes[..lineLength], offset, out var expected))
             return VerifiesChecksums ? throw At(offset, "a checksum line is damaged, or bytes before it were added or removed,") : false;
         if (expected.Length > reader.End - offset - lineLength)
             return true;
         if (VerifiesChecksums && reader.Sum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
-            throw At(offset, "wrong checksum of the commands");
+            return reader.IsTornAt(offset) ? true : throw At(offset, "wrong checksum of the commands");
+        reader.NextBlockAt = offset + lineLength + expected.Length;
         return false;
     }
 
-    private static AofItem ScanAt(ReadOnlySpan<byte> bytes, long offset, out long length)
+    /// <summary>Null: the write of the block that begins here was interrupted.</summary>
+    private static AofItem? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
         {
@@ -156,7 +165,8 @@ internal sealed class AofReplay : IDisposable
         }
         catch (AofFormatException e)
         {
-            throw At(offset, e.Message);
+            length = 0;
+            return reader.IsTornAt(offset) ? null : throw At(offset, e.Message);
         }
     }
 

@@ -13,6 +13,8 @@ namespace AkkaKv.Tests.Persistence.Aof;
 /// <summary>Increments that the real writer has written, damaged or cut short, and then replayed.</summary>
 public sealed class AofDamageTests : IDisposable
 {
+    private const int SectorLength = 512;
+
     private static readonly string History = new('a', 40);
 
     private readonly TestDirectory _directory = new();
@@ -61,6 +63,59 @@ public sealed class AofDamageTests : IDisposable
             var expected = states.Last(state => state.End <= length);
             Assert.Equal(expected, Replay(file[..length]));
             Assert.Equal(expected, Replay([.. file[..length], .. new byte[file.Length - length]]));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    [InlineData(445)]
+    public void A_last_block_that_lacks_any_of_its_sectors_is_an_interrupted_write(int padding)
+    {
+        // The longest padding puts the last checksum line across two sectors.
+        string[] before = padding == 0 ? [] : [Command("SET", "k", new string('x', padding))];
+        var (file, states) = Write(withPlaces: false, [.. before, Command("SET", "k", new string('y', 1_500))]);
+        var sectors = (file.Length + SectorLength - 1) / SectorLength;
+        for (var lost = 1; lost < 1 << sectors; lost++)
+        {
+            byte[] torn = [.. file];
+            for (var at = (int)states[^2].End; at < torn.Length; at++)
+                torn[at] = (lost >> (at / SectorLength) & 1) == 0 ? torn[at] : (byte)0;
+            Assert.Equal(states[^2], Replay(torn, beginsWithBlock: true));
+
+            // A member whose machine has not restarted takes it for damage.
+            using var written = SystemDisk.Instance.OpenRead(Path.Combine(_directory.FullName, "increment"));
+            Assert.True(AofEnd.IsZeroed(written, states[^2].End));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_missing_sector_before_the_last_block_is_damage(int sector)
+    {
+        var (file, _) = Write(withPlaces: false, Command("SET", "k", new string('x', 1_500)), Command("SET", "k", "v"));
+        file.AsSpan(sector * SectorLength, SectorLength).Clear();
+        Assert.Throws<AofFormatException>(() => Replay(file, beginsWithBlock: true));
+    }
+
+    [Fact]
+    public void A_missing_sector_among_commands_without_checksums_is_damage()
+    {
+        var file = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(Command("SET", "k", "v"), 100)));
+        file.AsSpan(0, SectorLength).Clear();
+        Assert.Throws<AofFormatException>(() => Replay(file));
+    }
+
+    [Fact]
+    public void A_flipped_bit_in_a_last_block_with_a_value_of_zeros_is_damage()
+    {
+        var (file, _) = Write(withPlaces: false, Command("SET", "k", new string('\0', 1_600)));
+        for (var at = 0; at < file.Length - 1; at += 13)
+        {
+            byte[] damaged = [.. file];
+            damaged[at] ^= (byte)(1 << (at % 8));
+            Assert.Throws<AofFormatException>(() => Replay(damaged, beginsWithBlock: true));
         }
     }
 
@@ -138,13 +193,13 @@ public sealed class AofDamageTests : IDisposable
         return (file.OnDisk, states);
     }
 
-    private Loaded Replay(byte[] bytes, bool verifies = true)
+    private Loaded Replay(byte[] bytes, bool verifies = true, bool beginsWithBlock = false)
     {
         using var file = SystemDisk.Instance.Open(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         file.Write(bytes, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings()) { VerifiesChecksums = verifies };
-        var end = replay.Run(file, 0, bytes.Length);
+        var end = replay.Run(file, 0, bytes.Length, beginsWithBlock);
         return new Loaded(end, DataDigest.Of(store), replay.Place);
     }
 

@@ -6,6 +6,10 @@ namespace AkkaKv.Tests.Persistence.Aof;
 public sealed class AofPacingTests
 {
     [Fact]
+    public void Always_fsyncs_a_block_before_it_writes_the_next() =>
+        Assert.Equal(AofStep.Fsync, new AofPacing { Policy = FsyncPolicy.Always }.Next(nowMs: 0, waitingBytes: 1, hasUnsynced: true, isUrgent: false, out _));
+
+    [Fact]
     public void Always_writes_and_fsyncs_at_once()
     {
         var pacing = new AofPacing { Policy = FsyncPolicy.Always };
@@ -66,7 +70,7 @@ public sealed class AofPacingTests
         pacing.Failed(1000);
         Assert.Equal(AofStep.Wait, pacing.Next(1050, 10, true, true, out var wait));
         Assert.Equal(50, wait);
-        Assert.Equal(AofStep.Write, pacing.Next(1100, 10, true, true, out _));
+        Assert.Equal(AofStep.Write, pacing.Next(1100, 10, false, true, out _));
     }
 
     [Theory]
