@@ -71,6 +71,13 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     /// <summary>That reply is complete.</summary>
     public void EndHeldAnswer(long now) => _refused.EndAnswer(now);
 
+    /// <summary>The master has executed the oldest request, or nobody knows. If it may write, earlier requests can no longer be repeated in order.</summary>
+    public void NoteExecution(in PendingReply expected)
+    {
+        if (IsAnyRefused && (expected.Transaction == 0 ? RequestOrder.MayWrite(_refused.OldestCommand(expected.Kept)) : expected.Kind == RequestKind.Execute))
+            _refused.Overtake();
+    }
+
     /// <summary>The master has answered a request. Keeps the copies of what waits for its EXEC.</summary>
     public void Answered(in PendingReply expected, bool isError)
     {
@@ -96,17 +103,20 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
     /// </summary>
     public Refusal TakeBackIfRefused(ReadOnlySpan<byte> reply, long now)
     {
-        if (_refusedTransaction == 0 && reply is not [(byte)'-', ..])
+        if (_refusedTransaction == 0 && !IsAnyRefused && reply is not [(byte)'-', ..])
             return Refusal.None;
         if (client.IsInReply || !Expected.TryPeek(out var expected) || expected.IsIntroduction || expected.Kept == 0)
             return Refusal.None;
         var isBehindRefused = expected.Transaction != 0 && expected.Transaction == _refusedTransaction;
-        if (!isBehindRefused && (!RefusedRequests.IsRefusal(reply) || expected.Transaction != _openTransaction))
-            return Refusal.None;
+        var isIncomplete = expected is { Transaction: not 0, IsWatched: false } && _refused.LacksPart;
         var since = expected.RefusedSince ?? now;
-        if (!isBehindRefused && now - since >= Math.Max(limits.HandoverTimeoutMs, limits.ParkTimeoutMs))
+        var isRefused = RefusedRequests.IsRefusal(reply) && now - since < Math.Max(limits.HandoverTimeoutMs, limits.ParkTimeoutMs);
+        if (!isBehindRefused && (expected.Transaction != _openTransaction || isIncomplete || !(isRefused || IsAnsweredTooEarly(expected))))
             return Refusal.None;
+        if (isIncomplete)
+            return Refusal.EndsClient;
         Expected.Dequeue();
+        _refused.DropAnswer();
         _refusedTransaction = expected.Transaction;
         if (expected.Kind is RequestKind.Execute or RequestKind.Discard)
             _openTransaction = 0;
@@ -152,9 +162,18 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
         return _refused.TakeAll();
     }
 
+    /// <summary>
+    /// Whether a request behind a refused one has to be repeated with it: a read must see the refused write, and a SELECT or AUTH must not apply to the requests before it.
+    /// </summary>
+    private bool IsAnsweredTooEarly(in PendingReply expected) => IsAnyRefused && (expected.Transaction != 0
+        ? expected.IsReadingExec
+        : expected.Kind == RequestKind.Wait || SessionMemory.IsRemembered(expected.Kind)
+            || (expected.Kind != RequestKind.AwaitNews && RequestOrder.Reads(_refused.OldestCommand(expected.Kept))));
+
     /// <summary>A request of a transaction whose EXEC was sent. The transaction is over for both sides, so the connection can go on.</summary>
     private void AnswerUnknownTransaction(in PendingReply expected, long now)
     {
+        NoteExecution(expected);
         _openTransaction = 0;
         _refused.EndTransaction();
         _refused.Forget(expected.Kept);
@@ -171,7 +190,7 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
         }
         if (expected.IsIntroduction || expected.Kind is RequestKind.Stream or RequestKind.Introduce)
             return true;
-        var isOfOpen = expected.Transaction != 0 && expected.Transaction == _openTransaction && transaction.IsBegun;
+        var isOfOpen = expected.Transaction != 0 && expected.Transaction == _openTransaction && transaction.IsBegun && transaction.Number == _openTransaction;
         if (isOfOpen && expected.IsWatched)
         {
             FailWatched(expected, now);
@@ -186,6 +205,7 @@ internal sealed class InFlightRequests(ClientOutput client, SessionMemory memory
             _refused.Refuse(expected, now, refusedSince: null);
             return true;
         }
+        NoteExecution(expected);
         if (expected is { Kind: RequestKind.Ordinary, Transaction: 0, IsRepeated: false, Kept: > 0 })
         {
             if (_refused.ReturnIfReading(expected, now))

@@ -20,6 +20,9 @@ internal readonly record struct Parked(OwnedArguments? Request, byte[]? Answer, 
     /// <summary>It was sent before, and its connection ended. It may be the reason, so there is no third time.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>It was taken back from an earlier connection, so it precedes whatever the client has sent since.</summary>
+    public bool WasSent { get; init; }
+
     /// <summary>How many bytes it holds.</summary>
     public int Size => Request?.Size ?? Answer!.Length;
 }

@@ -40,6 +40,9 @@ internal readonly record struct PendingReply(RequestKind Kind)
     /// <summary>It is an EXEC; see <see cref="RoutedTransaction.NeedsAnswer"/>.</summary>
     public bool NeedsAnswer { get; init; }
 
+    /// <summary>It is the EXEC of a transaction that only reads.</summary>
+    public bool IsReadingExec { get; init; }
+
     /// <summary>What held for the request when it was sent.</summary>
     public SharedUse Use { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing;
@@ -10,6 +11,9 @@ namespace AkkaKv.Routing;
 /// <param name="bytesMax">How much is kept of requests, and how much of replies. What does not fit is not taken back: its client reads the refusal.</param>
 internal sealed class RefusedRequests(long bytesMax)
 {
+    /// <summary>The name of every known command ends within so many bytes of its request.</summary>
+    private const int HeadBytes = 64;
+
     private readonly OutputBuffer _sent = new();
     private readonly OutputBuffer _answer = new();
     private readonly Queue<Parked> _inOrder = new();
@@ -21,6 +25,12 @@ internal sealed class RefusedRequests(long bytesMax)
     private int _queuedBytes;
 
     private bool _lacksPart;
+
+    /// <summary>How many entries of <see cref="_inOrder"/> precede a write that may have taken effect.</summary>
+    private int _overtaken;
+
+    /// <summary>Whether a part of the open transaction was too large to be kept.</summary>
+    public bool LacksPart => _lacksPart;
 
     /// <summary>Whether nothing was refused.</summary>
     public bool IsEmpty => _inOrder.Count == 0;
@@ -41,6 +51,26 @@ internal sealed class RefusedRequests(long bytesMax)
         RequestWriter.Write(_sent, request);
         return (int)(_sent.Length - before);
     }
+
+    /// <summary>The command of the oldest copy; empty if there is no copy.</summary>
+    public string OldestCommand(int kept)
+    {
+        Span<byte> head = stackalloc byte[Math.Min(kept, HeadBytes)];
+        var rest = head;
+        foreach (var segment in _sent)
+        {
+            var length = Math.Min(segment.Length, rest.Length);
+            segment.Span[..length].CopyTo(rest);
+            rest = rest[length..];
+            if (rest.IsEmpty)
+                break;
+        }
+
+        return Encoding.Latin1.GetString(head).Split("\r\n") is [_, _, var name, _, ..] ? name : "";
+    }
+
+    /// <summary>A later write has or may have taken effect, so the requests that wait now must not be sent again.</summary>
+    public void Overtake() => _overtaken = _inOrder.Count;
 
     /// <summary>The oldest copy is needed no longer.</summary>
     public void Forget(int kept) => _sent.Consume(kept);
@@ -74,7 +104,7 @@ internal sealed class RefusedRequests(long bytesMax)
         var request = TakeOldest(lost.Kept);
         var reads = request.Count == 1 && ReadingCommands.Has(request[0][0]);
         if (reads)
-            _inOrder.Enqueue(new Parked(new OwnedArguments(request[0]), null, now) { IsRepeated = true, IsAnswered = lost.IsSwallowed });
+            _inOrder.Enqueue(new Parked(new OwnedArguments(request[0]), null, now) { WasSent = true, IsRepeated = true, IsAnswered = lost.IsSwallowed });
         request.Clear();
         return reads;
     }
@@ -111,6 +141,8 @@ internal sealed class RefusedRequests(long bytesMax)
         _answersBytes = 0;
         _queuedBytes = 0;
         _lacksPart = false;
+        all = RequestOrder.FailOvertaken(all, _overtaken);
+        _overtaken = 0;
         return all;
     }
 
@@ -122,7 +154,7 @@ internal sealed class RefusedRequests(long bytesMax)
     {
         var requests = TakeOldest(kept);
         for (var i = 0; i < requests.Count; i++)
-            _inOrder.Enqueue(new Parked(new OwnedArguments(requests[i]), null, now) { RefusedSince = refusedSince, WaitsUntil = waitsUntil, IsAnswered = isAnswered });
+            _inOrder.Enqueue(new Parked(new OwnedArguments(requests[i]), null, now) { WasSent = true, RefusedSince = refusedSince, WaitsUntil = waitsUntil, IsAnswered = isAnswered });
         requests.Clear();
     }
 

@@ -56,6 +56,7 @@ internal sealed class ReplyReader(
             var reply = bytes[start..position];
             if (status == ParseStatus.Ok && _scanner.Type != (byte)'>' && inFlight.TakeBackIfRefused(reply, now) is var refusal and not Refusal.None)
             {
+                _replyBytes = 0;
                 if (refusal == Refusal.TakenBack)
                     session.LeaveRefusing();
                 else
@@ -138,6 +139,8 @@ internal sealed class ReplyReader(
             sharing.Restart();
         else
             sharing.Accepted();
+        if (isError ? !RequestOrder.SaysNotExecuted(lastPart) : expected.Kind != RequestKind.Execute || !_scanner.IsNull)
+            inFlight.NoteExecution(expected);
         inFlight.Answered(expected, isError);
         if (!isError)
             Remember(expected);

@@ -115,6 +115,7 @@ internal sealed class RequestForwarder(
             Transaction = transaction.Number,
             IsWatched = isWatched && transaction.Number != 0,
             NeedsAnswer = kind == RequestKind.Execute && transaction is { Number: not 0, NeedsAnswer: true },
+            IsReadingExec = kind == RequestKind.Execute && transaction is { Number: not 0, OnlyReads: true },
             Use = use,
         });
     }

@@ -18,6 +18,7 @@ internal sealed class RoutedTransaction
     private bool _watchIsLost;
     private bool _changesSession;
     private RequestEffects _effects;
+    private (bool IsBegun, bool IsWatching)? _suspended;
 
     /// <summary>Behind MULTI, before EXEC.</summary>
     public bool IsBegun { get; private set; }
@@ -33,6 +34,9 @@ internal sealed class RoutedTransaction
     /// connection in an unknown state, which only a new connection mends.
     /// </summary>
     public bool NeedsAnswer => _effects == RequestEffects.Unrepeatable && !_changesSession;
+
+    /// <summary>Whether the last transaction only reads.</summary>
+    public bool OnlyReads => _effects is RequestEffects.None or RequestEffects.Reads;
 
     /// <summary>The answer to a request that was sent to a master which is none any more, in a transaction that is bound to fail.</summary>
     public static byte[] AnswerOfFailed(RequestKind kind, bool isResp3) => kind switch
@@ -77,6 +81,24 @@ internal sealed class RoutedTransaction
     {
         _watchIsLost |= IsWatching;
         IsBegun &= _watchIsLost;
+    }
+
+    /// <summary>Requests are repeated that came before the transaction whose watch is lost. They must neither be taken for a part of it nor end it.</summary>
+    public void SuspendLostWatch()
+    {
+        if (!_watchIsLost)
+            return;
+        _suspended = (IsBegun, IsWatching);
+        IsBegun = IsWatching = _watchIsLost = false;
+    }
+
+    /// <summary>Those requests have been repeated.</summary>
+    public void ResumeLostWatch()
+    {
+        if (_suspended is not { } suspended)
+            return;
+        (IsBegun, IsWatching) = suspended;
+        (_watchIsLost, _suspended, Number) = (true, null, 0);
     }
 
     /// <summary>The answer to a request that belongs to a transaction which must fail; null for any other, which goes to the master.</summary>

@@ -13,6 +13,10 @@ internal static class RouterErrors
     public static ReadOnlySpan<byte> CannotVouch =>
         "-UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before\r\n"u8;
 
+    /// <summary>Answers a request that cannot be repeated in order; see <see cref="RequestOrder"/>.</summary>
+    public static ReadOnlySpan<byte> Overtaken =>
+        "-TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed\r\n"u8;
+
     public static ReadOnlySpan<byte> NoMaster =>
         "-TRYAGAIN No master is reachable; the command was not executed\r\n"u8;
 }

@@ -11,7 +11,7 @@ namespace AkkaKv.Routing;
 /// A request that was sent and not answered when its connection died may or may not have been executed. One that only reads goes to the next master, once. Any other is answered with an error that
 /// says so, and never sent again; where an error would be taken for something else, as by who waits for work, the client's connection ends. A request that was certainly not executed (it was not
 /// sent, a node refused it because it is a replica by now, its transaction did not come to EXEC) waits for the next master, and if it waits too long its error says that it is safe to repeat. What
-/// becomes of the rest of a client's state is in <see cref="ClientStates"/>.
+/// becomes of the rest of a client's state is in <see cref="ClientStates"/>. Nothing is sent again after a later write may have taken effect: see <see cref="RequestOrder"/>.
 /// </remarks>
 public sealed class RouterSession
 {
@@ -341,11 +341,18 @@ public sealed class RouterSession
 
         while (_parked.TryTake(out var parked))
         {
-            if (parked.Request is { } request)
-                _forwarder.Forward(request.View, parked, _now);
-            else
+            if (parked.Request is not { } request)
+            {
                 _inFlight.AnswerNext(parked.Answer, _now);
+                continue;
+            }
+            if (parked.WasSent)
+                _transaction.SuspendLostWatch();
+            else
+                _transaction.ResumeLostWatch();
+            _forwarder.Forward(request.View, parked, _now);
         }
+        _transaction.ResumeLostWatch();
     }
 
     /// <summary>What was refused waits for the next connection, before all that has arrived since.</summary>

@@ -32,6 +32,14 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
     private const long PatienceMs = 2_000;
 
     private readonly Queue<(int From, SentRequest Sent, PendingAnswer Answer, int Part, long Since)> _redirected = new();
+    private readonly Dictionary<int, int> _copiesByShard = [];
+
+    /// <summary>The shards that have refused what is in <see cref="_redirected"/>.</summary>
+    private readonly HashSet<int> _refusing = [];
+
+    /// <summary>The slots of remembered requests for several slots. Such a request is refused as a whole when one of its slots has moved, while the shard goes on serving the others.</summary>
+    private readonly HashSet<int> _joinedSlots = [];
+
     private long _copiedBy;
     private int _copies;
 
@@ -44,15 +52,50 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
     /// <summary>Whether a request would overtake one that is still to be sent to the same slot's new master.</summary>
     public bool Precede(SlotMap current) => _redirected.Count > 0 || (_copies > 0 && current.Version != _copiedBy);
 
-    /// <summary>A request is sent that has to be remembered.</summary>
-    public void Remember()
+    /// <summary>Whether a request for several slots may still have to be sent again.</summary>
+    public bool HasJoinedSlots => _joinedSlots.Count > 0;
+
+    /// <summary>
+    /// Whether a request has to wait for the remembered ones: it could be executed although an earlier one that it can see is refused, or it could block the replies that a repetition waits for.
+    /// Its keys must be the ones that were found last.
+    /// </summary>
+    public bool MustWait(RequestKind kind, Spread spread, in Arguments request)
     {
+        if (_copies == 0)
+            return false;
+        if (kind.Waits() || spread.To is SpreadTo.EveryShard or SpreadTo.KnownShards or SpreadTo.Cursor)
+            return true;
+        foreach (var place in keys.Places)
+        {
+            if (HasJoinedSlots && _joinedSlots.Contains(KeySlot.Of(request[place])))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>A request for several slots is about to be sent and remembered.</summary>
+    public void JoinSlots(in Arguments request, IReadOnlyList<int> places)
+    {
+        foreach (var place in places)
+            _joinedSlots.Add(KeySlot.Of(request[place]));
+    }
+
+    /// <summary>A request is sent that has to be remembered.</summary>
+    public void Remember(int shard)
+    {
+        _copiesByShard[shard] = _copiesByShard.GetValueOrDefault(shard) + 1;
         if (_copies++ == 0)
             _copiedBy = map()?.Version ?? 0;
     }
 
     /// <summary>It was answered.</summary>
-    public void Forget() => _copies--;
+    public void Forget(int shard)
+    {
+        _copiesByShard[shard]--;
+        if (--_copies == 0)
+            _joinedSlots.Clear();
+    }
 
     /// <summary>Whether a reply says that the slots are another shard's.</summary>
     public static bool IsRedirection(OutputBuffer reply)
@@ -75,24 +118,31 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
     public void Redirect(int from, SentRequest? sent, PendingAnswer answer, int part, long now)
     {
         if (sent is not null)
-            Forget();
+            Forget(from);
+        _refusing.Add(from);
         _redirected.Enqueue((from, sent ?? new SentRequest([]), answer, part, now));
     }
 
     /// <summary>Sends what need not wait for news any more; returns whether there was something.</summary>
     public bool Send(long now)
     {
+        if (_redirected.Count == 0)
+            return false;
+
+        // All refused requests are repeated together and by one map. Otherwise one that is refused a second time would fall behind a later one.
+        var areAllBack = _refusing.All(shard => _copiesByShard.GetValueOrDefault(shard) == 0);
+        var copiedBy = _copiedBy;
         var isAny = false;
         while (_redirected.TryPeek(out var next) && map() is { } current)
         {
-            if (next.Sent.Requests.Count == 0 || next.Sent.IsWatched || now - next.Since >= PatienceMs)
+            if (next.Sent.Requests.Count == 0 || next.Sent.IsWatched || (now - next.Since >= PatienceMs && current.Version <= copiedBy))
             {
                 GiveUp(next.Answer, next.Part, next.Sent.IsWatched);
             }
             else
             {
                 var shard = ShardOfFirstKey(next.Sent.Requests);
-                if (shard == next.From && current.Version <= _copiedBy)
+                if (!areAllBack || (shard == next.From && current.Version <= copiedBy))
                     break;
                 SendAgain(shard, next.Sent, next.Answer, next.Part, now);
             }
@@ -101,6 +151,8 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
             isAny = true;
         }
 
+        if (_redirected.Count == 0)
+            _refusing.Clear();
         return isAny;
     }
 
@@ -124,9 +176,14 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
         var request = sent.WaitsUntil is { } end && end != BlockingTime.Endless ? BlockingTime.WithRest(sent.Requests[^1].View, end - now).View : sent.Requests[^1].View;
         var spread = keys.Find(request);
         if (sent.Requests.Count == 1 && spread.To == SpreadTo.Parts && keys.Places.Exists(place => session.ShardOf(KeySlot.Of(request[place])) != shard))
+        {
             several.SendParts(spread, request, keys.Places, (answer, part));
-        else
-            session.Send(shard, request, answer, part, SharedUse.None, sent);
+            return;
+        }
+
+        if (keys.IsCrossing)
+            JoinSlots(request, keys.Places);
+        session.Send(shard, request, answer, part, SharedUse.None, sent);
     }
 
     /// <summary>What was refused cannot be sent again: the client is told that nothing was executed.</summary>

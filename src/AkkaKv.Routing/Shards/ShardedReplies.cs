@@ -123,7 +123,7 @@ internal sealed class ShardedReplies(ShardedSession session)
             return;
         lane.Awaited.Dequeue();
         if (sent is not null)
-            session.Moved.Forget();
+            session.Moved.Forget(lane.Shard);
         if (answer.IsJoined)
         {
             answer.EndPart(part, lane.Part.ToArray());

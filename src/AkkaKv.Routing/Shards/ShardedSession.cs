@@ -300,6 +300,8 @@ public sealed class ShardedSession
         }
 
         var spread = _keys.Find(request);
+        if (Moved.MustWait(kind, spread, request))
+            return false;
         var (slot, isCrossing) = (_keys.Slot, _keys.IsCrossing);
         if (spread.Use != SharedUse.None && slot >= 0 && !isCrossing && !_transaction.IsBegun)
             Send(ShardOf(slot), request, Expect(), part: 0, spread.Use);
@@ -325,7 +327,7 @@ public sealed class ShardedSession
     /// <summary>A plain request for one slot, while no slots move and nothing waits. False: it is not that, and nothing was done.</summary>
     private bool TrySendPlain(in Arguments request, SlotMap map, bool isPipelined)
     {
-        if (_held.Count > 0 || _replies.Awaited is not null || _transaction.IsBegun || Moved.Precede(map))
+        if (_held.Count > 0 || _replies.Awaited is not null || _transaction.IsBegun || Moved.Precede(map) || Moved.HasJoinedSlots)
             return false;
         var use = _keys.Find(request).Use;
         if (use == SharedUse.None || _keys is not { Slot: >= 0 and var slot, IsCrossing: false })
@@ -400,7 +402,7 @@ public sealed class ShardedSession
         {
             // It may have to wait until its slots have moved, and others would wait with it.
             use = SharedUse.None;
-            Moved.Remember();
+            Moved.Remember(shard);
         }
 
         lane.Awaited.Enqueue((answer, part, sent));

@@ -63,6 +63,8 @@ internal sealed class SpreadRequests(ShardedSession session, ShardedReplies repl
             part.Places.Add(i);
         }
 
+        if (parts.Count < keys.Count && session.Moved.AreSlotsMoving)
+            session.Moved.JoinSlots(request, keys);
         int[][] places = [.. parts.Values.Select(part => part.Places.ToArray())];
         PendingAnswer answer;
         if (whole is null)

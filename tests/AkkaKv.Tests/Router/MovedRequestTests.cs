@@ -64,6 +64,48 @@ public sealed class MovedRequestTests
     }
 
     [Fact]
+    public void A_request_waits_for_an_earlier_one_that_joins_its_key_with_a_moving_one()
+    {
+        _sides.Send("MSET hello 1 b 1", "GET {hello}2", "SET b 2");
+        _sides.Connect(0);
+        Assert.Equal(["MSET hello 1 b 1"], _sides.At(0));
+        _sides.Learn(Moving.Complete("m")!);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n");
+        _sides.Connect(1);
+        Assert.Equal(["MSET b 1", "SET b 2"], _sides.At(0));
+        Assert.Equal(["MSET hello 1", "GET {hello}2"], _sides.At(1));
+    }
+
+    [Fact]
+    public void A_request_for_all_shards_waits_for_one_that_may_be_sent_again()
+    {
+        _sides.Send("SET hello 1", "FLUSHALL");
+        _sides.Connect(0);
+        Assert.Equal(["SET hello 1"], _sides.At(0));
+        _sides.Learn(Moving.Complete("m")!);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n");
+        _sides.Connect(1);
+        _sides.Reply(1, "+OK\r\n");
+        Assert.Equal(["SET hello 1", "FLUSHALL"], _sides.At(1));
+    }
+
+    [Fact]
+    public void Requests_that_are_refused_twice_keep_their_order()
+    {
+        _sides.Send("SET hello 1", "SET hello 2");
+        _sides.Connect(0);
+        _ = _sides.At(0);
+        var newer = Moving.Begin(new SlotMove("n", "c", "b", [new SlotRange(16000, 16000)]))!;
+        _sides.Learn(newer);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n");
+        _sides.Learn(newer.Complete("m")!);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n");
+        Assert.Empty(_sides.At(0));
+        _sides.Connect(1);
+        Assert.Equal(["SET hello 1", "SET hello 2"], _sides.At(1));
+    }
+
+    [Fact]
     public void A_request_whose_keys_went_apart_is_divided()
     {
         _sides.Send("MGET hello bar foo");

@@ -218,7 +218,7 @@ public sealed class RouterSessionTests
     public void Behind_a_refused_write_everything_keeps_its_order()
     {
         _sides.Connect();
-        _sides.FromClient(Request("SET", "a", "1") + Request("GET", "a") + Request("INCR", "b") + Request("GET", "c") + Request("INCR", "d"));
+        _sides.FromClient(Request("SET", "a", "1") + Request("GET", "a") + Request("INCR", "b") + Request("COMMAND") + Request("PING"));
         _sides.ToUpstream();
         _sides.FromUpstream(ReadOnly);
         _sides.FromClient(Request("GET", "later"));
@@ -228,16 +228,16 @@ public sealed class RouterSessionTests
         _sides.Session.UpstreamLost();
         _sides.Connect();
 
-        Assert.Equal(Request("SET", "a", "1") + Request("INCR", "b") + Request("GET", "later"), _sides.ToUpstream());
-        _sides.FromUpstream("+OK\r\n:1\r\n$-1\r\n");
-        Assert.Equal("+OK\r\n$3\r\nold\r\n:1\r\n*2\r\n:1\r\n:2\r\n" + UnknownOutcome + "$-1\r\n", _sides.ToClient());
+        Assert.Equal(Request("SET", "a", "1") + Request("GET", "a") + Request("INCR", "b") + Request("GET", "later"), _sides.ToUpstream());
+        _sides.FromUpstream("+OK\r\n$1\r\n1\r\n:1\r\n$-1\r\n");
+        Assert.Equal("+OK\r\n$1\r\n1\r\n:1\r\n*2\r\n:1\r\n:2\r\n" + UnknownOutcome + "$-1\r\n", _sides.ToClient());
     }
 
     [Fact]
     public void What_only_reads_and_was_not_answered_is_sent_to_the_next_master_once()
     {
         _sides.Connect();
-        _sides.FromClient(Request("get", "a") + Request("INCR", "b") + Request("HGETALL", "c"));
+        _sides.FromClient(Request("INCR", "b") + Request("get", "a") + Request("HGETALL", "c"));
         _sides.ToUpstream();
 
         _sides.Session.UpstreamLost();
@@ -245,7 +245,7 @@ public sealed class RouterSessionTests
 
         Assert.Equal(Request("get", "a") + Request("HGETALL", "c"), _sides.ToUpstream());
         _sides.FromUpstream("$1\r\n1\r\n");
-        Assert.Equal("$1\r\n1\r\n" + UnknownOutcome, _sides.ToClient());
+        Assert.Equal(UnknownOutcome + "$1\r\n1\r\n", _sides.ToClient());
 
         _sides.Session.UpstreamLost();
         _sides.Connect();
@@ -263,7 +263,7 @@ public sealed class RouterSessionTests
     public void A_reply_that_breaks_off_behind_a_refused_write_is_none()
     {
         _sides.Connect();
-        _sides.FromClient(Request("SET", "a", "1") + Request("GETDEL", "b"));
+        _sides.FromClient(Request("SET", "a", "1") + Request("ECHO", "hello"));
         _sides.ToUpstream();
         _sides.FromUpstream(ReadOnly + "$5\r\nhel");
 

@@ -11,6 +11,9 @@ internal sealed class RouterSides : IRouterEffects
     public const string UnknownOutcome =
         "-UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed\r\n";
 
+    /// <summary>The answer to a request that cannot be repeated in order.</summary>
+    public const string Overtaken = "-TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed\r\n";
+
     /// <summary>The number that the router gives its client.</summary>
     public const long ClientId = 77;
 
