@@ -118,6 +118,11 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
 
         public override IActorRefProvider Provider => provider;
 
-        protected override void TellInternal(object message, IActorRef sender) => log((LogEvent)message);
+        /// <summary>Akka logs the end of its own loggers from a thread of the pool, which must not touch the world.</summary>
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if (message is LogEvent logged && !logged.LogClass.IsAssignableTo(typeof(LoggingBus)))
+                log(logged);
+        }
     }
 }

@@ -22,6 +22,7 @@ internal sealed class Topology
 
     private readonly ClusterOptions _options;
     private readonly List<HostPlan> _hosts = [];
+    private IReadOnlyList<HostPlan> _formerQuorumNodes = [];
 
     public Topology(ClusterOptions options)
     {
@@ -47,11 +48,14 @@ internal sealed class Topology
     public int DeclaredShards { get; set; }
 
     /// <summary>With one master, the quorum that the configuration lists now.</summary>
-    public IReadOnlyList<HostPlan> QuorumNodes { get; set; }
+    public IReadOnlyList<HostPlan> QuorumNodes { get; private set; }
 
     private IEnumerable<HostPlan> DataNodes => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Data));
 
     private IEnumerable<HostPlan> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
+
+    /// <summary>Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
+    public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
     public IReadOnlyList<string> SettingsOf(Host host) => [.. Common(host.Plan).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
@@ -84,8 +88,9 @@ internal sealed class Topology
     {
         yield return $"gateway.host={host.Address}";
         yield return "gateway.protected-mode=off";
+        var quorumNodes = QuorumNodes.Contains(host) ? QuorumNodes : _formerQuorumNodes;
         if (_options.HasQuorum)
-            yield return $"replication.quorum.nodes={List(_options.Layout == Layout.OneMaster ? QuorumNodes.Select(node => node.DataAddress) : ["*"])}";
+            yield return $"replication.quorum.nodes={List(_options.Layout == Layout.OneMaster ? quorumNodes.Select(node => node.DataAddress) : ["*"])}";
         if (_options.Layout == Layout.OneMaster && host != _hosts[0])
             yield return $"replication.replicaof={_hosts[0].DataAddress}";
         foreach (var setting in _options.DataSettings)

@@ -39,33 +39,37 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>The manual's steps: start the new node with the new list, tell the master, and write the list into all files. The former member keeps running as a replica.</summary>
+    /// <summary>The manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.</summary>
     private static bool ReplaceMember(FaultScene scene, Host host)
     {
         var world = scene.World;
         var members = world.Topology.QuorumNodes;
-        if (!members.Contains(host.Plan) || world.Monitoring.Masters.FirstOrDefault() is not { } master || master == host
+        if (!members.Contains(host.Plan) || host.HasSentinel || world.Monitoring.Masters.FirstOrDefault() is not { } master || master == host
             || world.Hosts.FirstOrDefault(other => other is { HasData: true, IsWanted: false }) is not { } added || !scene.Budget.TrySpend(added))
         {
             return false;
         }
 
-        world.Topology.QuorumNodes = [.. members.Where(member => member != host.Plan), added.Plan];
+        world.Topology.ChangeQuorum([.. members.Where(member => member != host.Plan), added.Plan]);
         added.IsWanted = true;
         added.Start();
-        TellMaster(world);
+        FinishReplacement(world, host);
         return true;
     }
 
-    private static void TellMaster(ClusterWorld world)
+    /// <summary>Repeats the order until a master serves with the new members, and then stops the former one.</summary>
+    private static void FinishReplacement(ClusterWorld world, Host former)
     {
-        const long RetryMs = 1_000;
-        var router = world.Hosts.First(host => host.HasRouter);
-        var list = string.Join(' ', world.Topology.QuorumNodes.Select(member => member.DataAddress));
-        world.Cli.Order(router, Topology.RouterPort, ["CONFIG", "SET", "quorum-nodes", list], reply =>
+        const long RetryMs = 2_000;
+        var wanted = world.Topology.QuorumNodes.Select(member => member.DataAddress).ToHashSet();
+        if (world.Monitoring.Masters.Any(master => master != former && wanted.SetEquals(world.Monitoring.InfoOf(master)!.Quorum?.Members ?? [])))
         {
-            if (reply is not { IsError: false })
-                world.Queue.AfterMs(RetryMs, () => TellMaster(world));
-        });
+            former.IsWanted = false;
+            former.Terminate();
+            return;
+        }
+
+        var router = world.Hosts.First(host => host.HasRouter);
+        world.Cli.Order(router, Topology.RouterPort, ["CONFIG", "SET", "quorum-nodes", string.Join(' ', wanted)], _ => world.Queue.AfterMs(RetryMs, () => FinishReplacement(world, former)));
     }
 }
