@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
@@ -27,5 +28,6 @@ internal abstract class LinkActor : HandlerActor, IWithTimers, ILinkActor
     public void CancelTimer() => Timers.Cancel(TimerKey);
 
     /// <inheritdoc/>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It changes no state, so a simulation cannot observe it.")]
     public void YieldProcessor() => Thread.Yield();
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Operations;
 
-namespace AkkaKv.Node.Operations;
+namespace AkkaKv.Actors.Operations;
 
 /// <summary>Has the keyspace describe itself, on its turn, which takes as long as INFO takes a client.</summary>
 internal sealed class KeyspaceInspection : IKeyspaceWork
