@@ -13,6 +13,7 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
     private const double InlineChance = 0.9;
 
     private readonly LinkedList<IRunnable> _scheduled = [];
+    private readonly List<(string Name, Action Run)> _unordered = [];
     private bool _isBorrowed;
 
     public Life Life => life;
@@ -51,6 +52,14 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         }
     }
 
+    /// <summary>Collects steps that are asked for in an arbitrary order, and runs them a moment later, sorted.</summary>
+    public void RunInOrderOfNames(string name, Action step)
+    {
+        _unordered.Add((name, step));
+        if (_unordered.Count == 1)
+            Schedule(new ActionRunnable(RunUnordered));
+    }
+
     /// <summary>Runs the oldest scheduled mailbox ahead of its time. False if there is none.</summary>
     public bool RunNext()
     {
@@ -59,5 +68,12 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         _scheduled.Remove(first);
         first.Value.Run();
         return true;
+    }
+
+    private void RunUnordered()
+    {
+        var steps = _unordered.OrderBy(step => step.Name, StringComparer.Ordinal).ToList();
+        _unordered.Clear();
+        steps.ForEach(step => step.Run());
     }
 }

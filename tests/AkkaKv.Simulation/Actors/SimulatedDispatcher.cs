@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Dispatch.SysMsg;
 
 namespace AkkaKv.Simulation.Actors;
 
@@ -26,6 +28,15 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
         {
             (_threads, _isInline) = (threads, isInline);
             Throughput = MessagesPerRun;
+        }
+
+        /// <summary>Akka stops children and notifies watchers in the order of hash codes, which differs from process to process.</summary>
+        public override void SystemDispatch(ActorCell cell, SystemMessage message)
+        {
+            if (message is Terminate or DeathWatchNotification)
+                _threads.RunInOrderOfNames(cell.Self.Path.ToStringWithoutAddress(), () => base.SystemDispatch(cell, message));
+            else
+                base.SystemDispatch(cell, message);
         }
 
         protected override void ExecuteTask(IRunnable run)
