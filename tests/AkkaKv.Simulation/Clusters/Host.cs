@@ -101,6 +101,9 @@ internal sealed class Host
         (Disks, FailedStarts) = (Disks + 1, 0);
     }
 
+    /// <summary>The operator has repaired what kept the process from starting.</summary>
+    public void NoteRepair() => (StartError, FailedStarts) = ("", 0);
+
     /// <summary>SIGTERM.</summary>
     public void Terminate()
     {

@@ -17,9 +17,11 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         var endMs = world.Queue.NowMs + timeoutMs;
         do
         {
-            // A node whose files are damaged exits until it has evidence of a complete copy, so it gets an empty disk.
-            foreach (var node in world.DataHosts.Where(node => node.FailedStarts > 2))
+            // A node whose files are damaged exits until it has evidence of a complete copy, so it gets an empty disk unless it can be repaired.
+            foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
+                if (IncrementRepair.TryTruncate(world, node))
+                    continue;
                 node.Kill();
                 node.Wipe();
             }
