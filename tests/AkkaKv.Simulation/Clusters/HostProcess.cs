@@ -81,7 +81,8 @@ internal sealed class HostProcess : IProcessShell
         return configuration.Settings is null ? null : configuration;
     }
 
-    public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog(Log);
+    /// <summary>A process that cannot record its shard exits with the disk's error, as the manual says.</summary>
+    public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog((text, cause) => Log(text, cause is IOException ? null : cause));
 
     public IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
 
