@@ -18,6 +18,9 @@ public interface IPlaceEffects
     /// <summary>Whether a shard's master is watched.</summary>
     bool IsWatched(string shardName);
 
+    /// <summary>Whether this sentinel remembers that it was made to stop watching a shard's master.</summary>
+    bool IsRemoved(string shardName);
+
     /// <summary>A shard is gone: its master is watched no longer.</summary>
     void End(string shardName);
 

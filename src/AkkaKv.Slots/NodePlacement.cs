@@ -37,11 +37,14 @@ public static class NodePlacement
     /// One node at a time changes.
     /// </summary>
     /// <param name="counting">Who counts now.</param>
-    /// <param name="alive">The shard's nodes that are alive.</param>
+    /// <param name="alive">The shard's nodes that are alive and not told to stop.</param>
     /// <param name="gone">Those that have been away for so long that they are replaced.</param>
     /// <param name="nodesPerShard">So many nodes make a shard.</param>
     public static IReadOnlyList<string>? NextMembers(IReadOnlyList<string> counting, IReadOnlyList<string> alive, IReadOnlySet<string> gone, int nodesPerShard)
     {
+        // A master adds the newcomer before it drops the lost node. Another newcomer at that moment would leave the quorum too large for good.
+        if (counting.Count > nodesPerShard && counting.FirstOrDefault(gone.Contains) is { } replaced)
+            return [.. counting.Where(node => node != replaced)];
         if (alive.FirstOrDefault(node => !counting.Contains(node)) is not { } newcomer)
             return null;
         if (counting.FirstOrDefault(gone.Contains) is { } lost)

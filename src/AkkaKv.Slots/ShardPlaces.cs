@@ -47,6 +47,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     private readonly Dictionary<(string Shard, string Node), long> _awaySince = [];
     private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
+    private readonly HashSet<ShardNode> _mayLackWrites = [];
+    private bool _isNew;
     private long _lookAt;
     private long? _readySince;
     private long? _startedAt;
@@ -68,6 +70,25 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         _nodes[node] = isSame ? known! with { HeardAt = now } : new HeardNode(shardName, now, now);
         if (shardName.Length > 0)
             _names.Add(shardName);
+        if (!IsLeaving(node, now))
+            _leaving.Remove(node);
+    }
+
+    /// <summary>A data node reports its standing in its shard's quorum.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="isWhole">Whether it has every write that it ever confirmed.</param>
+    /// <param name="members">Who counted when it last heard from a master; empty: it never did. This stands in until the shard's master reports.</param>
+    /// <param name="view">What is known of the cluster.</param>
+    public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members, ClusterView view)
+    {
+        if (!_nodes.TryGetValue(node, out var heard))
+            return;
+        if (isWhole)
+            _mayLackWrites.Remove(node);
+        else
+            _mayLackWrites.Add(node);
+        if (members.Count > 0 && view.Find(heard.ShardName) is not null)
+            _counting.TryAdd(heard.ShardName, members);
     }
 
     /// <summary>A master says who counts in its quorum, and is told who is to.</summary>
@@ -89,7 +110,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
                 gone.Add(member);
         }
 
-        if (NodePlacement.NextMembers(members, alive, gone, nodesPerShard) is { } next)
+        // A leaving node that was just taken out of the quorum must not replace the next one.
+        if (NodePlacement.NextMembers(members, [.. Staying(shard, now).Select(one => one.ToString())], gone, nodesPerShard) is { } next)
             effects.Count(master, shard.Name, next);
     }
 
@@ -99,7 +121,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <param name="waitedMs">Since when it asks.</param>
     /// <param name="view">What is known of the cluster.</param>
     /// <param name="now">The time.</param>
-    public LeaveVerdict MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
+    /// <returns>Null if this sentinel does not know enough. It gives no answer then, and the node acts as if it were not there.</returns>
+    public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
         _startedAt ??= now;
         var since = IsLeaving(node, now) ? _leaving[node].Since : now;
@@ -108,8 +131,10 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
             _emptied[shardName] = now;
         if (waitedMs < _turnMs || now - _startedAt < WarmUpMs)
             return LeaveVerdict.Stay;
-        if (view.Map is null || view.Find(shardName) is not { } shard)
-            return LeaveVerdict.Go;
+        if (view.Map is null)
+            return _isNew ? LeaveVerdict.Go : null;
+        if (view.Find(shardName) is not { } shard)
+            return HasSlots(shardName, view) ? null : LeaveVerdict.Go;
         if (!HasSlots(shard.Name, view))
             return LeaveVerdict.GoForGood;
         if (IsSurplus(node, shard, now))
@@ -119,11 +144,11 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         if (waitedMs < _turnMs + GatherMs || now - since < GatherMs)
             return LeaveVerdict.Stay;
         if (GoesOn(shard, now))
-            return LeaveVerdict.Go;
+            return IsMajority(shard, Staying(shard, now).Where(one => !_mayLackWrites.Contains(one))) ? LeaveVerdict.Go : LeaveVerdict.Stay;
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && GoesOn(other, now)))
         {
-            if (!HasRelief(shard, now))
-                return LeaveVerdict.Go;
+            if (!HasRelief(shard, view, now))
+                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LeaveVerdict.Go;
             _relieved[shard.Name] = now;
             return LeaveVerdict.Stay;
         }
@@ -141,6 +166,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     public void Look(ClusterView view, bool isNew, long now)
     {
         _startedAt ??= now;
+        _isNew = isNew;
         if (now < _lookAt)
             return;
         _lookAt = now + LookEveryMs;
@@ -150,6 +176,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
                 continue;
             _nodes.Remove(node);
             _surplusSince.Remove(node);
+            _mayLackWrites.Remove(node);
             effects.Forget(node);
         }
 
@@ -206,13 +233,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         }
 
         var spares = _nodes.Where(node => IsWaiting(node.Value, now) && !IsLeaving(node.Key, now)).Select(node => node.Key).ToList();
-        var names = _names.Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
-        if (NodePlacement.Plan(incomplete, spares, nodesPerShard, names) is not { } placement)
+        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view)) is not { } placement)
             return;
-        if (placement.Newcomers.Count == placement.Nodes.Count && FindGivenUp(view) is { } givenUp)
-            placement = placement with { ShardName = givenUp };
-        if (placement.Newcomers.Count < placement.Nodes.Count)
-            placement = placement with { Nodes = Around(placement) };
         effects.Say($"{string.Join(", ", placement.Newcomers)} get their place in {placement.ShardName}");
         _names.Add(placement.ShardName);
         _incompleteSince.Remove(placement.ShardName);
@@ -223,6 +245,44 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         }
     }
 
+    /// <summary>
+    /// A member of a quorum that comes back with an empty disk returns to its shard, and at once if the shard lacks a majority: only a master that serves can change who counts, so no other node could help.
+    /// The master returns at once, too: it answers at its old address, so its shard does not seem to lack a node.
+    /// </summary>
+    private Placement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
+    {
+        foreach (var spare in spares)
+        {
+            if (ShardThatCountsOn(spare, view) is not { } shard)
+                continue;
+
+            // If no node has the shard's files, empty ones begin anew in its place only on a user's order.
+            var present = _nodes.Where(node => node.Value.ShardName == shard.Name && now - node.Value.HeardAt < SilenceMaxMs).Select(node => node.Key).ToList();
+            if (present.Count == 0 || (IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
+                continue;
+            var members = shard.Nodes.Concat(_nodes.Keys).Where(node => _counting[shard.Name].Contains(node.ToString()));
+            return new Placement(shard.Name, [.. members.Prepend(shard.Master).Select(node => node with { IsDown = false }).Distinct()], [spare]);
+        }
+
+        return null;
+    }
+
+    private Placement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view)
+    {
+        var names = _names.Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
+        if (NodePlacement.Plan(incomplete, [.. spares.Where(spare => ShardThatCountsOn(spare, view) is null)], nodesPerShard, names) is not { } placement)
+            return null;
+        if (placement.Newcomers.Count < placement.Nodes.Count)
+            return placement with { Nodes = Around(placement) };
+
+        // A sentinel that lost its state does not watch such a shard either. It leaves the nodes to one that knows whether a user has given the shard up.
+        var lost = FindLost(view);
+        return lost.Find(effects.IsRemoved) is { } givenUp ? placement with { ShardName = givenUp } : lost.Count == 0 ? placement : null;
+    }
+
+    private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) =>
+        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
+
     /// <summary>Whom a newcomer is to know: the master, and no more of the others than make a shard, first those that count.</summary>
     private List<ShardNode> Around(Placement placement)
     {
@@ -231,13 +291,10 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>
-    /// A shard that a user has taken off the sentinels though it has slots: all of its nodes are gone for good, and others begin anew in its place. While one of them is heard, it is a mistake, and the shard
-    /// will be watched again.
-    /// </summary>
-    private string? FindGivenUp(ClusterView view) => view.Map is { } map
-        ? map.Shards.FirstOrDefault(name => !effects.IsWatched(name) && map.RangesOf(name).Count > 0 && !_nodes.Values.Any(node => node.ShardName == name))
-        : null;
+    /// <summary>The shards that have slots and are not watched. One whose nodes are heard is not among them: it will be watched again.</summary>
+    private List<string> FindLost(ClusterView view) => view.Map is { } map
+        ? [.. map.Shards.Where(name => !effects.IsWatched(name) && map.RangesOf(name).Count > 0 && !_nodes.Values.Any(node => node.ShardName == name))]
+        : [];
 
     /// <summary>Nodes of shards that are over, or have never begun, lose their place, and can get another one.</summary>
     private void FreeNodes(ClusterView view, long now)
@@ -305,18 +362,31 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         && shard.Nodes.Count(other => !other.IsDown && !IsLeaving(other, now) && counting.Contains(other.ToString())) == counting.Count;
 
     /// <summary>Whether a shard works without the nodes that are away or about to be.</summary>
-    public bool GoesOn(Shard shard, long now)
+    public bool GoesOn(Shard shard, long now) => IsMajority(shard, Staying(shard, now));
+
+    /// <summary>
+    /// Whether another shard may yet take a shard's slots: one of its nodes keeps running, or its nodes are down without having been told to stop. If no data node at all keeps running, the whole cluster is stopping.
+    /// </summary>
+    private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
-        var staying = shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now)).Select(node => node.ToString()).ToList();
-        return _counting.TryGetValue(shard.Name, out var counting) ? counting.Count(staying.Contains) > counting.Count / 2 : staying.Count > 0;
+        var running = _nodes.Where(node => now - node.Value.HeardAt < SilenceMaxMs && !_leaving.ContainsKey(node.Key)).Select(node => node.Value.ShardName).ToList();
+        return running.Exists(name => name.Length > 0 && name != shard.Name)
+            || (running.Count > 0 && view.Shards.Any(other => other.Name != shard.Name && IsMajority(other, other.Nodes.Where(node => !_leaving.ContainsKey(node with { IsDown = false })))));
     }
+
+    private IEnumerable<ShardNode> Staying(Shard shard, long now) => shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now));
+
+    /// <summary>Without a quorum, one node is enough.</summary>
+    private bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
+        _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
 
     /// <summary>Whether nodes of a shard leave and others that are left over take their places at once.</summary>
     private bool IsRelieved(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < SilenceMaxMs;
 
     /// <summary>Whether somebody is left over, or has just got a place, or is in the shard and does not count yet, because it does not have everything.</summary>
-    private bool HasRelief(Shard shard, long now) =>
-        _nodes.Any(node => node.Value.ShardName.Length == 0 && !IsLeaving(node.Key, now) && (now - node.Value.HeardAt < SilenceMaxMs || now - node.Value.PlacedAt < RestartMs))
+    private bool HasRelief(Shard shard, ClusterView view, long now) =>
+        _nodes.Any(node => node.Value.ShardName.Length == 0 && !IsLeaving(node.Key, now) && (now - node.Value.HeardAt < SilenceMaxMs || now - node.Value.PlacedAt < RestartMs)
+            && (ShardThatCountsOn(node.Key, view) ?? shard).Name == shard.Name)
         || (_counting.TryGetValue(shard.Name, out var counting) && shard.Nodes.Any(node => !node.IsDown && !IsLeaving(node, now) && !counting.Contains(node.ToString())));
 
     private bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < SilenceMaxMs;

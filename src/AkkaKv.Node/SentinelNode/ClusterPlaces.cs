@@ -43,12 +43,16 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
     /// <summary>A data node says what it is.</summary>
     public void Hear(DataNodeStatus status, ClusterView view, long now)
     {
-        if (status.IsMaster && QuorumReport.TryRead(status.Quorum) is { } quorum)
-            Places.Hear(new ShardNode(status.Host, status.Port), quorum.Members, view, now);
+        if (QuorumReport.TryRead(status.Quorum) is not { } quorum)
+            return;
+        var node = new ShardNode(status.Host, status.Port);
+        Places.HearStanding(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : [], view);
+        if (status.IsMaster)
+            Places.Hear(node, quorum.Members, view, now);
     }
 
-    /// <summary>A node was told to stop, and asks whether it may.</summary>
-    public LeaveVerdict Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
+    /// <summary>A node was told to stop, and asks whether it may. Null: this sentinel cannot tell.</summary>
+    public LeaveVerdict? Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);
@@ -66,6 +70,8 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
     }
 
     bool IPlaceEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
+
+    bool IPlaceEffects.IsRemoved(string shardName) => masters.IsRemoved(shardName);
 
     void IPlaceEffects.End(string shardName)
     {

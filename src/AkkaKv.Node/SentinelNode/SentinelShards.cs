@@ -81,8 +81,8 @@ internal sealed class SentinelShards
     /// <summary>A master reports its load. Returns what is to be moved now, if anything.</summary>
     public ShareAsked? Hear(ShardLoadTold told) => _growth.Hear(told.Load, Slots.View, Now);
 
-    /// <summary>A node asks whether it may stop. There is no answer if the shards are declared.</summary>
-    public LeaveAnswered? Hear(LeaveAsked asked) => _places is null ? null : new LeaveAnswered(_places.Hear(asked, Slots.View, Now));
+    /// <summary>A node asks whether it may stop. There is no answer if the shards are declared, or this sentinel cannot tell.</summary>
+    public LeaveAnswered? Hear(LeaveAsked asked) => _places?.Hear(asked, Slots.View, Now) is { } verdict ? new LeaveAnswered(verdict) : null;
 
     private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShards), Slots.NextDeadline, Now, () => Step(null));
 }

@@ -31,6 +31,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The monitor of a master; null if it is not watched.</summary>
     public IMailbox? Find(string masterName) => _entries.GetValueOrDefault(masterName)?.Monitor;
 
+    /// <summary>Whether the journal says that a master was watched, and is no longer.</summary>
+    public bool IsRemoved(string masterName) => journal.State.Removed.Contains(masterName);
+
     /// <summary>Begins to watch a master that is declared, or in the journal already.</summary>
     public void WatchDeclared(MasterSettings settings)
     {

@@ -64,8 +64,8 @@ internal sealed class PlaceSentinel : IPlaceEffects
     {
         if (!IsRunning)
             return;
-        var verdict = _places.MayLeave(node.Node, node.ShardName, waitedMs, View(), _world.NowMs);
-        _world.Send(() => node.OnVerdict(verdict));
+        if (_places.MayLeave(node.Node, node.ShardName, waitedMs, View(), _world.NowMs) is { } verdict)
+            _world.Send(() => node.OnVerdict(verdict));
     }
 
     void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _world.Send(() => _world.Find(node).Take(shardName, nodes));
@@ -76,6 +76,8 @@ internal sealed class PlaceSentinel : IPlaceEffects
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => _world.Found(shards);
 
     bool IPlaceEffects.IsWatched(string shardName) => _watched.Contains(shardName);
+
+    bool IPlaceEffects.IsRemoved(string shardName) => false;
 
     void IPlaceEffects.End(string shardName) => _watched.Remove(shardName);
 

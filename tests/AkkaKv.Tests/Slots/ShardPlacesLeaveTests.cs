@@ -58,6 +58,67 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Master, Leaving.Name, 30_000, ClusterView.Unknown, StopAt + 500));
     }
 
+    [Fact]
+    public void A_sentinel_that_cannot_learn_the_slot_map_gives_no_answer()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+
+        Assert.Null(places.MayLeave(Leaving.Master, Leaving.Name, 30_000, ClusterView.Unknown, StopAt));
+    }
+
+    [Fact]
+    public void A_sentinel_that_does_not_know_the_nodes_of_a_shard_with_slots_gives_no_answer()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+
+        Assert.Null(places.MayLeave(Leaving.Master, Leaving.Name, 30_000, new ClusterView(View.Map, [View.Shards[0]]), StopAt));
+    }
+
+    [Fact]
+    public void A_node_may_go_before_there_has_ever_been_a_slot_map()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        places.Look(ClusterView.Unknown, isNew: true, StopAt);
+
+        Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Master, Leaving.Name, 0, ClusterView.Unknown, StopAt));
+    }
+
+    [Fact]
+    public void A_node_stays_until_a_majority_of_the_others_has_every_write()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        places.Hear(Leaving.Replicas[1], Leaving.Name, StopAt);
+        places.HearStanding(Leaving.Replicas[1], isWhole: false, [], View);
+        places.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
+        Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
+
+        places.HearStanding(Leaving.Replicas[1], isWhole: true, [], View);
+
+        Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
+    }
+
+    [Theory]
+    [InlineData(true, "shard1", LeaveVerdict.Stay)]
+    [InlineData(false, "shard2", LeaveVerdict.Stay)]
+    [InlineData(true, "shard2", LeaveVerdict.Go)]
+    [InlineData(false, null, LeaveVerdict.Go)]
+    public void A_shard_waits_for_another_whose_nodes_are_down_unless_the_cluster_is_stopping(bool wereToldToStop, string? shardOfRunningNode, LeaveVerdict expected)
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        var other = View.Shards[0];
+        places.Hear(other.Master, other.Name, StopAt);
+        places.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
+        foreach (var node in other.Replicas.Where(_ => wereToldToStop))
+            places.MayLeave(node, other.Name, 0, View, StopAt);
+        var view = new ClusterView(View.Map, [other with { Replicas = [.. other.Replicas.Select(node => node with { IsDown = true })] }, Leaving]);
+        foreach (var node in Leaving.Nodes)
+            places.MayLeave(node, Leaving.Name, 0, view, StopAt + 10_000);
+        if (shardOfRunningNode is not null)
+            places.Hear(new ShardNode("127.0.0.1", 8000), shardOfRunningNode, StopAt + 10_000);
+
+        Assert.Equal(expected, places.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
+    }
+
     void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node changes its place.");
 
     void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
@@ -65,6 +126,8 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
     bool IPlaceEffects.IsWatched(string shardName) => true;
+
+    bool IPlaceEffects.IsRemoved(string shardName) => false;
 
     void IPlaceEffects.End(string shardName) => Assert.Fail("Both shards have slots.");
 

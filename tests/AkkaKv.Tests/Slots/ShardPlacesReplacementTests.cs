@@ -1,0 +1,140 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+/// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and who then counts in its quorum.</summary>
+public sealed class ShardPlacesReplacementTests : IPlaceEffects
+{
+    private const string Name = "shard1";
+    private const long ReplaceAfterMs = 30_000;
+
+    private static readonly ShardNode[] Nodes = [.. Enumerable.Range(7000, 6).Select(port => new ShardNode("127.0.0.1", port))];
+    private static readonly SlotMap Map = SlotMap.Even([Name]);
+
+    private readonly Dictionary<ShardNode, string> _shards = [];
+    private readonly ShardPlaces _places;
+    private IReadOnlyList<string> _members = Names(Nodes[..3]);
+    private IReadOnlyList<ShardNode> _told = [];
+    private bool _isWatched = true;
+    private bool _isRemoved;
+    private long _now;
+
+    public ShardPlacesReplacementTests() => _places = new ShardPlaces(this, nodesPerShard: 3, ReplaceAfterMs, turn: 0);
+
+    [Fact]
+    public void A_shard_without_a_majority_gets_a_wiped_member_back_at_once()
+    {
+        Start(inShard: Nodes[..1], spares: Nodes[1..4]);
+
+        Run(ViewOf(Nodes[..1]), 5_000);
+
+        Assert.Equal([Name, Name, "", ""], Nodes[..4].Select(node => _shards[node]));
+        Assert.Equal(Nodes[..3], _told);
+    }
+
+    [Fact]
+    public void A_member_that_lost_its_disk_is_kept_for_its_shard()
+    {
+        Start(inShard: Nodes[..2], spares: Nodes[2..5]);
+
+        Run(ViewOf(Nodes[..2]), ReplaceAfterMs + 2_000);
+
+        Assert.Equal([Name, "", ""], Nodes[2..5].Select(node => _shards[node]));
+    }
+
+    [Fact]
+    public void A_wiped_master_returns_at_once_even_if_only_its_replicas_know_the_quorum()
+    {
+        Start(inShard: Nodes[1..3], spares: Nodes[..1]);
+        var view = ViewOf(Nodes[..3]);
+        Run(view, 500);
+        _places.HearStanding(Nodes[1], isWhole: true, _members, view);
+
+        Run(view, 2_000);
+
+        Assert.Equal(Name, _shards[Nodes[0]]);
+    }
+
+    [Fact]
+    public void Members_do_not_begin_anew_when_all_have_lost_their_disks()
+    {
+        Start(inShard: Nodes[..1], spares: []);
+        Run(ViewOf(Nodes[..1]), 1_000);
+        Start(inShard: [], spares: Nodes[..3]);
+
+        Run(ViewOf(Nodes[..1]), 2 * ReplaceAfterMs);
+
+        Assert.All(_shards.Values, Assert.Empty);
+    }
+
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, Name)]
+    public void Spares_begin_anew_in_a_shard_that_is_not_watched_only_if_it_was_removed(bool isRemoved, string expected)
+    {
+        (_isWatched, _isRemoved) = (false, isRemoved);
+        Start(inShard: [], spares: Nodes[3..]);
+
+        Run(new ClusterView(Map, []), 5_000);
+
+        Assert.All(_shards.Values, shard => Assert.Equal(expected, shard));
+    }
+
+    [Fact]
+    public void Newcomers_replace_all_nodes_of_the_only_shard_when_those_are_told_to_stop()
+    {
+        Start(inShard: Nodes, spares: []);
+        var view = ViewOf(Nodes);
+        List<LeaveVerdict?> verdicts = [];
+
+        while (_now < 10_000)
+        {
+            Run(view, 500);
+            verdicts = [.. Nodes[..3].Select(node => _places.MayLeave(node, Name, _now, view, _now))];
+        }
+
+        Assert.DoesNotContain(LeaveVerdict.Stay, verdicts);
+        Assert.Equal(Names(Nodes[3..]), _members);
+    }
+
+    [Fact]
+    public void A_replacement_is_finished_before_the_next_begins() =>
+        Assert.Equal(["a", "c", "d"], NodePlacement.NextMembers(["a", "b", "c", "d"], ["a", "d", "e"], new HashSet<string> { "b", "c" }, 3));
+
+    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => (_shards[node], _told) = (shardName, nodes);
+
+    void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => _members = members;
+
+    void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+
+    bool IPlaceEffects.IsWatched(string shardName) => _isWatched;
+
+    bool IPlaceEffects.IsRemoved(string shardName) => _isRemoved;
+
+    void IPlaceEffects.End(string shardName) => Assert.Fail("The shard has slots.");
+
+    void IPlaceEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+
+    void IPlaceEffects.Say(string text) => Assert.Contains(Name, text);
+
+    private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
+
+    private static string[] Names(ShardNode[] nodes) => [.. nodes.Select(node => node.ToString())];
+
+    private void Start(ShardNode[] inShard, ShardNode[] spares)
+    {
+        foreach (var node in inShard.Concat(spares))
+            _shards[node] = inShard.Contains(node) ? Name : "";
+    }
+
+    private void Run(ClusterView view, long durationMs)
+    {
+        for (var end = _now + durationMs; _now < end; _now += 500)
+        {
+            foreach (var (node, shard) in _shards)
+                _places.Hear(node, shard, _now);
+            _places.Hear(Nodes[0], _members, view, _now);
+            _places.Look(view, isNew: false, _now);
+        }
+    }
+}
