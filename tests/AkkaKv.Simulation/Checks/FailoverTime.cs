@@ -16,7 +16,7 @@ internal static class FailoverTime
         if (masters.Count == 0)
             return;
         var master = world.Random.Pick([.. masters]);
-        var others = world.Monitoring.ShardOf(master).Where(node => node != master).ToList();
+        var others = world.Monitoring.ShardOf(master).Where(node => world.Monitoring.InfoOf(node)?.MasterHost == master.Address).ToList();
         if (others.Count < world.Options.NodesPerShard - 1)
             return;
         world.Count("timed failovers");

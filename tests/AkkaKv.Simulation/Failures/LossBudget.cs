@@ -11,6 +11,7 @@ internal sealed class LossBudget
 {
     private readonly ClusterWorld _world;
     private readonly Dictionary<Host, long> _suspectUntilMs = [];
+    private readonly Dictionary<Host, IReadOnlyList<string>> _members = [];
     private Host? _forgetfulSentinel;
     private bool _isReckless;
 
@@ -54,6 +55,9 @@ internal sealed class LossBudget
     /// <summary>Whether a sentinel may lose its disk now. One may until the cluster has come to rest again.</summary>
     public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
+    /// <summary>Nodes were told to stop for good. The sentinels can consider the losses so far, but not those that a lasting fault will still cause.</summary>
+    public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
+
     /// <summary>The cluster has come to rest, with an operator's help if it needed any.</summary>
     public void Settle()
     {
@@ -61,7 +65,12 @@ internal sealed class LossBudget
         _suspectUntilMs.Clear();
     }
 
-    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard);
+    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node);
+
+    /// <summary>Whether a node's quorum still counts on another that was removed, or that has lost its files and waits for its place.</summary>
+    private bool LacksMember(Host node) =>
+        _world.Options.Layout == Layout.FoundShards && _members.TryGetValue(node, out var members)
+        && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress) && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
 
     private void Suspect(Host node, long durationMs)
     {
@@ -78,6 +87,7 @@ internal sealed class LossBudget
 
     private void OnHeard(Host node, NodeInfo info)
     {
+        _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
             _suspectUntilMs.Remove(node);
     }

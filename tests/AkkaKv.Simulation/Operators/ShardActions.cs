@@ -67,7 +67,7 @@ internal static class ShardActions
         return true;
     }
 
-    /// <summary>Stops some nodes for good, as scaling down does. One that does not end by itself is started again: only a node that agrees may be taken away.</summary>
+    /// <summary>Stops some nodes for good, as scaling down does.</summary>
     private static bool Shrink(FaultScene scene, Host host)
     {
         var world = scene.World;
@@ -76,11 +76,8 @@ internal static class ShardActions
         var leaving = (scene.Random.Chance(0.5) ? scene.GroupOf(host).Intersect(candidates) : candidates.OrderBy(_ => scene.Random.Next())).Take(perShard).ToList();
         if (leaving.Count == 0 || world.DataHosts.Count() - leaving.Count < perShard)
             return false;
-        foreach (var node in leaving)
-        {
-            node.IsWanted = false;
-            node.Terminate();
-        }
+        leaving.ForEach(node => NodeRemoval.Begin(world, node));
+        scene.Budget.NoteRemoval();
         return true;
     }
 }
