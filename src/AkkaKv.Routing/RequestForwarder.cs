@@ -43,9 +43,10 @@ internal sealed class RequestForwarder(
     public void Forward(in Arguments request, in Parked parked, long now, SharedUse use = SharedUse.None)
     {
         var kind = RequestKinds.Of(request);
-        if (!parked.IsAnswered && transaction.AnswerIfLost(kind, memory.Resp3) is { } answer)
+        if (transaction.AnswerIfLost(kind, memory.Resp3) is { } answer)
         {
-            if (!_filter.TakeNext())
+            // Parts that the router has answered already stay here, too. The master would get a MULTI without its EXEC.
+            if (!parked.IsAnswered && !_filter.TakeNext())
                 inFlight.AnswerNext(answer, now);
             return;
         }

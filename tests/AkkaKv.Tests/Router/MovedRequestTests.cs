@@ -147,6 +147,22 @@ public sealed class MovedRequestTests
     }
 
     [Fact]
+    public void No_part_of_a_transaction_whose_watch_is_lost_reaches_the_next_master()
+    {
+        _sides.Send("WATCH hello");
+        _sides.Connect(0);
+        Assert.Equal(["WATCH hello"], _sides.At(0));
+        _sides.Reply(0, "+OK\r\n");
+        _sides.Session.UpstreamLost(0);
+
+        _sides.Send("MULTI", "SET hello 1", "EXEC", "INCR hello");
+        _sides.Connect(0);
+
+        Assert.Equal(["INCR hello"], _sides.At(0));
+        Assert.Equal("+OK\r\n+OK\r\n+QUEUED\r\n*-1\r\n", _sides.ToClient());
+    }
+
+    [Fact]
     public void Who_waits_goes_on_waiting_at_the_new_master_for_what_is_left_of_the_time()
     {
         _sides.Learn(SlotMap.Even(["a", "b", "c"]));
