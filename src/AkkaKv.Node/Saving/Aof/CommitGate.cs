@@ -107,18 +107,22 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     {
         // What a majority has by now is known.
         Look();
-        for (var count = _held.Count; count > 0; count--)
+
+        // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
+        var forFileOnly = new List<Held>();
+        while (_held.TryDequeue(out var held))
         {
-            var held = _held.Dequeue();
             if (held.Elsewhere == 0)
             {
-                _held.Enqueue(held);
+                forFileOnly.Add(held);
                 continue;
             }
 
             held.Connection.FailHeldUnknown(endsAnyway: true);
             held.Connection.ReleaseHeld();
         }
+
+        forFileOnly.ForEach(_held.Enqueue);
     }
 
     private bool WaitsForFile(bool isAfterWrite)

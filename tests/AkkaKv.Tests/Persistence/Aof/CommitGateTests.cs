@@ -131,6 +131,20 @@ public sealed class CommitGateTests
     }
 
     [Fact]
+    public void Replies_that_a_connection_holds_while_the_quorum_is_given_up_fail_too()
+    {
+        var connection = new Connection("a", _events);
+        (_quorum.IsOn, _quorum.Offset, _quorum.AnswerableOffset) = (true, 20, 10);
+        Assert.True(_gate.Holds(connection, isAfterWrite: true, isAboutData: true));
+        connection.AfterRelease.Enqueue(() => _gate.Holds(connection, isAfterWrite: true, isAboutData: true));
+
+        _gate.GiveUpQuorum();
+
+        Assert.Equal(["a unknown, ends", "a released", "a unknown, ends", "a released"], _events);
+        Assert.True(_gate.IsEmpty);
+    }
+
+    [Fact]
     public void What_is_appended_while_writes_are_refused_is_not_taken_for_a_write_of_a_client()
     {
         var stream = Open(FsyncPolicy.No);
@@ -187,10 +201,17 @@ public sealed class CommitGateTests
 
     private sealed class Connection(string name, List<string> events) : IHeldConnection
     {
+        public Queue<Action> AfterRelease { get; } = new();
+
         public void FailHeld(string error) => events.Add($"{name} {error}");
 
         public void FailHeldUnknown(bool endsAnyway) => events.Add(endsAnyway ? $"{name} unknown, ends" : $"{name} unknown");
 
-        public void ReleaseHeld() => events.Add($"{name} released");
+        public void ReleaseHeld()
+        {
+            events.Add($"{name} released");
+            if (AfterRelease.TryDequeue(out var next))
+                next();
+        }
     }
 }
