@@ -67,6 +67,18 @@ internal sealed record ClusterOptions
 
     public bool HasShards => Layout != Layout.OneMaster;
 
+    /// <summary>The words by which <c>--with</c> chooses worlds, besides the names of their faults.</summary>
+    public IEnumerable<string> Features =>
+    [
+        Layout.ToString(),
+        .. HasShards ? (string[])["shards", $"{Shards}-shards"] : [],
+        $"{NodesPerShard}-nodes",
+        HasQuorum ? "quorum" : "no-quorum",
+        .. AppendFsync is null ? (string[])["no-aof"] : ["aof", $"fsync-{AppendFsync}"],
+        .. MaxMemoryBytes > 0 ? (string[])["maxmemory", Eviction.ToString()] : [],
+        .. Workload.Kinds.Select(kind => kind.ToString()),
+    ];
+
     public IEnumerable<string> DataSettings =>
     [
         $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",

@@ -60,6 +60,14 @@ internal sealed class ClusterRun
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);
     }
 
+    /// <summary>What the world of a seed has, without running it: its layout, workloads and kinds of faults.</summary>
+    public static IReadOnlySet<string> FeaturesOf(ulong seed)
+    {
+        var random = new SimulationRandom(seed);
+        using var world = new ClusterWorld(ClusterOptions.Draw(random.Fork()), random, TraceLevel.None);
+        return world.Options.Features.Concat(new ClusterRun(world, null)._faults.Features).ToHashSet(StringComparer.OrdinalIgnoreCase);
+    }
+
     private void Play()
     {
         _world.Start();

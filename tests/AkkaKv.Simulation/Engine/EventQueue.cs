@@ -5,6 +5,9 @@ internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;
 
+    /// <summary>Some thirty times as many as in a usual world.</summary>
+    private const int EventsMax = 3_000_000;
+
     private readonly PriorityQueue<Action, (long At, long Order)> _events = new();
     private long _order;
     private int _atThisInstant;
@@ -32,6 +35,8 @@ internal sealed class EventQueue
         _atThisInstant = next.At == NowUs ? _atThisInstant + 1 : 0;
         if (_atThisInstant > EventsPerInstantMax)
             throw new InvariantViolation("progress", $"{EventsPerInstantMax} events at one instant: somebody asks to be called again and again");
+        if (Count == EventsMax)
+            throw new InvariantViolation("progress", $"{EventsMax} events: something is repeated without end");
         NowUs = next.At;
         Count++;
         _events.Dequeue()();

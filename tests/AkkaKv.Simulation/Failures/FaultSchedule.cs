@@ -42,6 +42,9 @@ internal sealed class FaultSchedule
 
     public LossBudget Budget { get; }
 
+    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    public IEnumerable<string> Features => _kinds.Select(kind => kind.Name);
+
     public void Begin()
     {
         _isOn = true;

@@ -11,6 +11,8 @@ internal static class ClusterCommand
     private const string Usage = """
         --seeds N | --minutes N  [--from S] [--workers W] [--until-failure]
             runs worlds from seed S (1), W at a time (one for each processor), and reports what happened in them
+        --with WORD,WORD/WORD
+            with --seeds or --minutes: skips the worlds that lack one of these features; a slash separates alternatives
         --seed N [--trace | --messages]
             runs one world, and prints its events and logs, or every client's request as well
         --faults NAME,NAME
@@ -35,9 +37,16 @@ internal static class ClusterCommand
                 case "--from" when isNumber: plan = plan with { From = number }; break;
                 case "--workers" when isNumber && number > 0: plan = plan with { Workers = (int)number }; break;
                 case "--faults" when text.Split(',').All(name => FaultSchedule.Known.Any(kind => kind.Name == name)): plan = plan with { Faults = text.Split(',') }; break;
+                case "--with": plan = plan with { Filter = new WorldFilter(text) }; break;
                 default: return ShowUsage();
             }
             index++;
+        }
+
+        if (plan.Filter.FindUnknownWord() is { } unknown)
+        {
+            Console.Error.WriteLine($"No world has '{unknown}'. Worlds have: {string.Join(", ", WorldFilter.KnownWords())}");
+            return 2;
         }
 
         return seed is { } one ? Replay(one, trace, plan.Faults)

@@ -18,6 +18,8 @@ internal sealed record SwarmPlan
 
     public bool EndsAtFailure { get; init; }
 
+    public WorldFilter Filter { get; init; } = new("");
+
     /// <summary>The only kinds of faults; null: each seed draws its own.</summary>
     public IReadOnlyList<string>? Faults { get; init; }
 }
@@ -30,6 +32,7 @@ internal sealed class ClusterSwarm(SwarmPlan plan, TextWriter output)
     private readonly Lock _gate = new();
     private readonly Stopwatch _watch = new();
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private ulong _next = plan.From;
     private ulong _taken;
     private int _done;
     private int _failed;
@@ -42,21 +45,31 @@ internal sealed class ClusterSwarm(SwarmPlan plan, TextWriter output)
         threads.ForEach(thread => thread.Start());
         threads.ForEach(thread => thread.Join());
         output.WriteLine(string.Join(", ", _counts.Select(count => $"{count.Key} {count.Value}")));
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_done} worlds from seed {plan.From} in {_watch.Elapsed.TotalSeconds:F0} s; {_failed} seeds failed"));
-        return _failed == 0;
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_done} worlds of seeds {plan.From} to {_next - 1} in {_watch.Elapsed.TotalSeconds:F0} s; {_failed} seeds failed"));
+        return _failed == 0 && _done > 0;
     }
 
     private void Work()
     {
-        while (_watch.Elapsed < plan.Duration && !(plan.EndsAtFailure && _failed > 0) && Interlocked.Increment(ref _taken) is var number && number <= plan.Count)
+        while (TakeSeed() is { } seed)
         {
-            var seed = plan.From + number - 1;
             var isRepeated = seed % TwiceEvery == 0;
             var outcome = ClusterRun.Run(seed, isRepeated ? TraceLevel.Events : TraceLevel.None, plan.Faults);
             var problem = outcome.Violation is not null ? outcome.Describe()
                 : isRepeated && ClusterRun.Run(seed, TraceLevel.Events, plan.Faults).TraceHash != outcome.TraceHash ? $"seed {seed} failed: determinism: two runs give different traces"
                 : null;
             Add(outcome, problem);
+        }
+    }
+
+    private ulong? TakeSeed()
+    {
+        lock (_gate)
+        {
+            if (_watch.Elapsed >= plan.Duration || (plan.EndsAtFailure && _failed > 0) || _taken == plan.Count || plan.Filter.Next(_next) is not { } seed)
+                return null;
+            (_next, _taken) = (seed + 1, _taken + 1);
+            return seed;
         }
     }
 

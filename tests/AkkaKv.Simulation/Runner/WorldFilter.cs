@@ -1,0 +1,43 @@
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Runner;
+
+/// <summary>Chooses seeds by what their worlds have. It changes no world, so a seed that it finds fails without it, too.</summary>
+/// <param name="text">Such as <c>shards,drain/move-slots</c>: all terms must hold, and a slash separates alternatives.</param>
+internal sealed class WorldFilter(string text)
+{
+    private const ulong SkippedMax = 200_000;
+
+    /// <summary>A word that none of so many worlds has is misspelt.</summary>
+    private const ulong SampleSize = 2_000;
+
+    private readonly string[][] _terms = [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(term => term.Split('/'))];
+
+    public static SortedSet<string> KnownWords()
+    {
+        var words = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
+        for (var seed = 0UL; seed < SampleSize; seed++)
+            words.UnionWith(ClusterRun.FeaturesOf(seed));
+        return words;
+    }
+
+    /// <summary>Null: all its words are features of some world.</summary>
+    public string? FindUnknownWord()
+    {
+        var unseen = _terms.SelectMany(term => term).ToList();
+        for (var seed = 0UL; seed < SampleSize && unseen.Count > 0; seed++)
+            unseen.RemoveAll(ClusterRun.FeaturesOf(seed).Contains);
+        return unseen.FirstOrDefault();
+    }
+
+    /// <summary>The first matching seed that is not less than the given one. Null: the terms seem to exclude each other.</summary>
+    public ulong? Next(ulong from)
+    {
+        for (var seed = from; seed - from < SkippedMax; seed++)
+        {
+            if (_terms.Length == 0 || (ClusterRun.FeaturesOf(seed) is var features && _terms.All(term => term.Any(features.Contains))))
+                return seed;
+        }
+        return null;
+    }
+}
