@@ -2,22 +2,15 @@ namespace AkkaKv.Proof.Mutations;
 
 /// <summary>A mistake that somebody could make in a core.</summary>
 /// <param name="Name">What is wrong, as a sentence.</param>
-/// <param name="Finder">Who should find it: <c>simulator</c>, perhaps with the theme of the worlds, or <c>tests</c> or <c>end-to-end</c> with a test filter.</param>
+/// <param name="Tests">The tests that should find it; null: only worlds do.</param>
+/// <param name="Worlds">What a random simulated cluster needs to find it, as for the simulator's <c>--with</c>; empty: nothing special; null: worlds are not expected to.</param>
 /// <param name="Changes">The changes of the sources.</param>
-internal sealed record Mutant(string Name, string Finder, IReadOnlyList<SourceChange> Changes)
-{
-    /// <summary>Whether worlds should find it.</summary>
-    public bool IsForSimulator => Finder.StartsWith("simulator", StringComparison.Ordinal);
+internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceChange> Changes);
 
-    /// <summary>The theme of those worlds; empty: their own.</summary>
-    public string Theme => Finder["simulator".Length..].Trim();
-
-    /// <summary>The project of the tests that should find it.</summary>
-    public string TestProject => Finder.StartsWith("end-to-end ", StringComparison.Ordinal) ? "tests/AkkaKv.EndToEnd.Tests" : "tests/AkkaKv.Tests";
-
-    /// <summary>The tests that should find it.</summary>
-    public string TestFilter => Finder.Split(' ', 2)[1];
-}
+/// <summary>Some tests of one project.</summary>
+/// <param name="Project">Its name, which is that of its folder in <c>tests</c>.</param>
+/// <param name="Filter">As for <c>dotnet test --filter</c>.</param>
+internal sealed record TestSelection(string Project, string Filter);
 
 /// <summary>A text in a source file that becomes another one.</summary>
 /// <param name="File">The file, from the root of the repository.</param>

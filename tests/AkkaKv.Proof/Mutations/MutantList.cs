@@ -4,7 +4,8 @@ namespace AkkaKv.Proof.Mutations;
 /// The mutants of the text files in this folder, one file for each topic:
 /// <code>
 /// # what is wrong
-/// simulator                  or: simulator THEME, or: tests FILTER, or: end-to-end FILTER
+/// tests FILTER               or: scripted FILTER, or: end-to-end FILTER
+/// worlds FEATURES            if random simulated clusters find it
 /// @ src/File.cs
 /// &lt; line as it is
 /// &gt; line as it becomes
@@ -13,6 +14,13 @@ namespace AkkaKv.Proof.Mutations;
 /// </summary>
 internal static class MutantList
 {
+    private static readonly Dictionary<string, string> Projects = new(StringComparer.Ordinal)
+    {
+        ["tests"] = "AkkaKv.Tests",
+        ["scripted"] = "AkkaKv.Simulation",
+        ["end-to-end"] = "AkkaKv.EndToEnd.Tests",
+    };
+
     /// <summary>All of them.</summary>
     public static IReadOnlyList<Mutant> Read() =>
     [
@@ -27,7 +35,8 @@ internal static class MutantList
     {
         var mutants = new List<Mutant>();
         var changes = new List<SourceChange>();
-        var (name, finder, file) = ("", "", "");
+        var (name, file) = ("", "");
+        var (tests, worlds) = ((TestSelection?)null, (string?)null);
         var (before, after) = (new List<string>(), new List<string>());
         foreach (var line in lines.Append("# "))
         {
@@ -40,9 +49,9 @@ internal static class MutantList
                     break;
                 case ['#', ..]:
                     if (changes.Count > 0)
-                        mutants.Add(new Mutant(name, finder, [.. changes]));
+                        mutants.Add(new Mutant(name, tests, worlds, [.. changes]));
                     changes.Clear();
-                    name = content;
+                    (name, tests, worlds) = (content, null, null);
                     break;
                 case ['@', ..]:
                     file = content;
@@ -53,8 +62,11 @@ internal static class MutantList
                 case ['>', ..]:
                     after.Add(content);
                     break;
-                case var _ when line.Split(' ', 2) is ["simulator", ..] or ["tests" or "end-to-end", _]:
-                    finder = line;
+                case var _ when line.Split(' ', 2) is ["worlds", .. var features]:
+                    worlds = string.Concat(features);
+                    break;
+                case var _ when line.Split(' ', 2) is [var kind, var filter] && Projects.TryGetValue(kind, out var project):
+                    tests = new TestSelection(project, filter);
                     break;
                 default:
                     throw new InvalidDataException($"not a line of a list of mutants: {line}");

@@ -5,11 +5,14 @@ namespace AkkaKv.Proof.Mutations;
 /// <summary>A copy of the sources in a temporary directory, where they may be changed, built and run.</summary>
 internal sealed class SourceCopy : IDisposable
 {
+    private const string Output = "bin/Release/net10.0";
+
     private static readonly string[] NotSources = ["bin", "obj", "node_modules"];
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(5);
     private static readonly string[] BuildOptions = ["-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-mutants-");
+    private readonly HashSet<string> _built = new(StringComparer.Ordinal);
 
     /// <summary>Copies the solution that this program was built from.</summary>
     public SourceCopy()
@@ -32,30 +35,33 @@ internal sealed class SourceCopy : IDisposable
         throw new DirectoryNotFoundException("The sources are not there: this needs a build inside the repository.");
     }
 
-    /// <summary>Changes files until the result is disposed.</summary>
-    public IDisposable Change(Mutant mutant)
-    {
-        var originals = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var change in mutant.Changes)
-        {
-            var path = Path.Combine(_directory.FullName, change.File);
-            var text = File.ReadAllText(path);
-            originals.TryAdd(path, text);
-            File.WriteAllText(path, change.Apply(text));
-        }
-        return new Restoration(originals);
-    }
+    /// <summary>The assembly of a test project, from the root.</summary>
+    public static string AssemblyOf(string testProject) => $"tests/{testProject}/{Output}/{testProject}.dll";
 
-    /// <summary>The full path of one of its files.</summary>
-    public string PathOf(string file) => Path.Combine(_directory.FullName, file);
-
-    /// <summary>Builds a project without analyzers.</summary>
+    /// <summary>
+    /// Puts a mutant into the output of a test project until the result is disposed. Only the changed projects are compiled, so a mutant must not change what
+    /// other projects compile against.
+    /// </summary>
     /// <exception cref="InvalidDataException">It does not compile.</exception>
-    public async Task BuildAsync(string project, params string[] options)
+    public async Task<IDisposable> BuildMutantAsync(Mutant mutant, string testProject)
     {
-        var (code, written) = await RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions, .. options]);
-        if (code != 0)
-            throw new InvalidDataException($"A mutant does not compile:\n{written}");
+        if (_built.Add(testProject))
+            await BuildAsync($"tests/{testProject}");
+
+        var originals = new Originals();
+        foreach (var change in mutant.Changes)
+            File.WriteAllText(originals.Keep(PathOf(change.File)), change.Apply(File.ReadAllText(PathOf(change.File))));
+        foreach (var project in mutant.Changes.Select(change => change.File.Split('/')[1]).Distinct())
+        {
+            await BuildAsync($"src/{project}", "--no-restore", "--no-dependencies");
+            var assembly = project == "AkkaKv.Server" ? "akkakv.dll" : $"{project}.dll";
+            foreach (var user in ((string[])[$"tests/{testProject}", "src/AkkaKv.Server"]).Where(user => user != $"src/{project}"))
+            {
+                if (PathOf($"{user}/{Output}/{assembly}") is var used && File.Exists(used))
+                    File.Copy(PathOf($"src/{project}/{Output}/{assembly}"), originals.Keep(used), overwrite: true);
+            }
+        }
+        return originals;
     }
 
     /// <summary>Runs a program in it and returns its exit code and what it wrote; -1 when it was ended because it took too long.</summary>
@@ -80,6 +86,15 @@ internal sealed class SourceCopy : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _directory.Delete(recursive: true);
 
+    private string PathOf(string file) => Path.Combine(_directory.FullName, file);
+
+    private async Task BuildAsync(string project, params string[] options)
+    {
+        var (code, written) = await RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions, .. options]);
+        if (code != 0)
+            throw new InvalidDataException($"A mutant does not compile:\n{written}");
+    }
+
     private static void Copy(DirectoryInfo from, string to)
     {
         Directory.CreateDirectory(to);
@@ -89,12 +104,20 @@ internal sealed class SourceCopy : IDisposable
             Copy(directory, Path.Combine(to, directory.Name));
     }
 
-    private sealed class Restoration(Dictionary<string, string> originals) : IDisposable
+    private sealed class Originals : IDisposable
     {
+        private readonly Dictionary<string, byte[]> _contents = new(StringComparer.Ordinal);
+
+        public string Keep(string path)
+        {
+            _contents.TryAdd(path, File.ReadAllBytes(path));
+            return path;
+        }
+
         public void Dispose()
         {
-            foreach (var (path, text) in originals)
-                File.WriteAllText(path, text);
+            foreach (var (path, bytes) in _contents)
+                File.WriteAllBytes(path, bytes);
         }
     }
 }

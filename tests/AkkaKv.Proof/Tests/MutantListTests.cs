@@ -13,6 +13,7 @@ public sealed class MutantListTests
         Assert.True(mutants.Count >= 20);
         foreach (var mutant in mutants)
         {
+            Assert.True(mutant.Tests is not null || mutant.Worlds is not null, $"nothing is listed that finds: {mutant.Name}");
             Assert.All(mutant.Changes.GroupBy(change => change.File), changes =>
             {
                 var text = File.ReadAllText(Path.Combine(root, changes.Key));
@@ -24,8 +25,8 @@ public sealed class MutantListTests
     [Fact]
     public void A_mutant_can_change_several_places()
     {
-        var mutant = Assert.Single(MutantList.Parse(["# wrong twice", "simulator", "@ a.cs", "< one", "< two", "> 1", "< three", "> 3", "@ b.cs", "< four", "> 4"]));
-        Assert.Equal("wrong twice", mutant.Name);
+        var mutant = Assert.Single(MutantList.Parse(["# wrong twice", "tests Name~One", "worlds shards,drain", "@ a.cs", "< one", "< two", "> 1", "< three", "> 3", "@ b.cs", "< four", "> 4"]));
+        Assert.Equal(("wrong twice", new TestSelection("AkkaKv.Tests", "Name~One"), "shards,drain"), (mutant.Name, mutant.Tests, mutant.Worlds));
         Assert.Equal([new("a.cs", "one\ntwo", "1"), new("a.cs", "three", "3"), new("b.cs", "four", "4")], mutant.Changes);
     }
 
