@@ -242,6 +242,20 @@ public class LeaseBookTests
         Assert.False(again.Effects.OfType<Persist>().Last().State.HasPromisedElsewhere);
     }
 
+    [Fact]
+    public void A_sentinel_that_restarts_does_not_give_an_epoch_to_a_second_master()
+    {
+        var request = new LeaseRequest("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 3 };
+        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
+        probe.Connect().Feed(new LeaseMessageArrived(request));
+        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: probe.Effects.OfType<Persist>().Last().State);
+
+        restarted.Connect().Feed(new LeaseMessageArrived(request with { RunId = "b" }));
+
+        var refusal = Assert.Single(Grants(restarted));
+        Assert.Equal((0, 3), (refusal.LengthMs, refusal.Epoch));
+    }
+
     /// <summary>A leader that has this sentinel's vote promotes that node.</summary>
     private static void Lead(MonitorProbe probe, string leader, long epoch, HostPort successor)
     {

@@ -44,6 +44,14 @@ public sealed class ReplicaRosterTests
         Assert.Equal(2, _roster.CountAcked(100));
     }
 
+    [Fact]
+    public void A_replica_that_still_loads_its_snapshot_has_confirmed_nothing()
+    {
+        _roster.Add(1, "a", 6380, now: 0);
+
+        Assert.Equal(0, _roster.CountAcked(0));
+    }
+
     private void Attach(long number, long acked, long now, int port = 6380)
     {
         _roster.Add(number, "a", port, now);

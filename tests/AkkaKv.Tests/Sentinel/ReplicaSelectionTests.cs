@@ -50,6 +50,16 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
+    public void A_replica_that_was_not_heard_since_the_election_began_is_not_even_tried()
+    {
+        var world = World((7002, 900, 100), (7003, 100, 100));
+        world.Run(3000);
+        world.Instance(7002)!.IsFrozen = true;
+        KillMaster(world);
+        Assert.DoesNotContain(world.Trace, line => line.Contains("+selected-slave slave 127.0.0.1:7002", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_replica_whose_data_may_differ_from_its_masters_is_passed_over_for_a_sound_one()
     {
         var world = World((7002, 900, 10), (7003, 100, 100));
@@ -106,6 +116,33 @@ public class ReplicaSelectionTests
             (instance.FollowsSince, instance.LinkDownSeconds) = (world.Now + 100_000, 3_600);
         world.RunUntil(() => world.Instances.Any(instance => instance.MasterPort == 0), 60_000);
         Assert.Equal(7002, world.Instances.Single(instance => instance.MasterPort == 0).Port);
+    }
+
+    [Fact]
+    public void Two_nodes_that_follow_each_other_from_the_start_get_a_master_by_a_failover()
+    {
+        var world = World((7002, 100, 100));
+        world.Instance(7001)!.MasterPort = 7002;
+        world.RunUntil(() => world.Instances.Any(instance => instance.MasterPort == 0), 60_000);
+        Assert.InRange(world.Trace.Count(line => line.Contains("s1 +switch-master", StringComparison.Ordinal)), 1, 2);
+    }
+
+    [Fact]
+    public void A_replica_that_a_superseded_failover_had_reconfigured_is_told_again_by_the_next_one()
+    {
+        var world = World((7002, 900, 100), (7003, 100, 100));
+        int Orders() => world.Trace.Count(line => line.Contains("s1 +slave-reconf-sent slave 127.0.0.1:7003", StringComparison.Ordinal));
+        world.Run(3000);
+        world.Sentinel("s1").Feed(new FailoverRequested());
+        world.RunUntil(() => Orders() == 1, 3000);
+        world.Sentinel("s1").Feed(new PeerMessageArrived(
+            new SentinelHello("mymaster", "s2", new HostPort("127.0.0.1", 26002), 9, new HostPort("127.0.0.1", 7001), 9, false, "", 0, FailoverPhase.None, 0)));
+        world.Run(30_000);
+
+        world.Sentinel("s1").Feed(new FailoverRequested());
+        world.Run(3000);
+
+        Assert.Equal(2, Orders());
     }
 
     [Fact]

@@ -157,6 +157,33 @@ public class VoteTests
         Assert.Contains(probe.Events, line => line.StartsWith("+try-failover", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_vote_of_an_earlier_epoch_does_not_elect_a_candidate()
+    {
+        const string Elected = "+elected-leader master mymaster 127.0.0.1 7001";
+        var probe = new MonitorProbe(2, Three, Remembered).Connect().Feed(new FailoverRequested(IsCoordinated: true));
+
+        probe.Feed(new PeerMessageArrived(new VoteReply("mymaster", "s2", 5, "s1", 3)));
+        Assert.DoesNotContain(Elected, probe.Events);
+
+        probe.Feed(new PeerMessageArrived(new VoteReply("mymaster", "s3", 5, "s1", 5)));
+        Assert.Contains(Elected, probe.Events);
+    }
+
+    [Fact]
+    public void An_election_ends_when_the_master_answers_again()
+    {
+        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        probe.Feed(new PeerMessageArrived(Hello("s2") with { MasterDown = true, CurrentEpoch = 4 }));
+        probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Reset));
+        probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(200);
+        Assert.Equal(FailoverState.WaitStart, probe.Monitor.FailoverState);
+
+        probe.Feed(new LinkOpened(probe.LastLink)).Pong();
+
+        Assert.Contains("-failover-abort-master-back master mymaster 127.0.0.1 7001", probe.Events);
+    }
+
     [Theory]
     [InlineData(1, 1)]
     [InlineData(2, 2)]

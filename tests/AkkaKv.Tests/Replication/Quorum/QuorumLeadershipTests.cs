@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
+using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
@@ -35,6 +36,18 @@ public class QuorumLeadershipTests
         Assert.Equal("c:1", leadership.Superior);
         leadership.Hear(Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4), Continues, 100);
         Assert.NotNull(leadership.NextMark());
+    }
+
+    [Theory]
+    [InlineData(2, 2)]
+    [InlineData(3, 2)]
+    [InlineData(4, 3)]
+    public void Half_of_the_members_are_no_majority_for_the_master_or_for_the_sentinels(int count, int majority)
+    {
+        string[] members = [.. Enumerable.Range(1, count).Select(port => $"a:{port}")];
+
+        Assert.Equal(majority, new QuorumLeadership(new QuorumStanding("a:1"), members).Majority);
+        Assert.Equal(majority, new QuorumReport("a:1", 1, IsWhole: true, members).Majority);
     }
 
     [Fact]

@@ -242,6 +242,8 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
             _ => 0,
         };
         Assert.True(leaderEpoch <= (Disk?.LeaderEpoch ?? 0), $"{Id} told a vote that it had not written down: {message}");
+        if (message is SentinelHello { ConfigEpoch: var configEpoch })
+            Assert.True(configEpoch <= (Disk?.ConfigEpoch ?? 0), $"{Id} told a configuration that it had not written down: {message}");
         if (message is SentinelHello { Phase: FailoverPhase.Leading } leading)
             world.Leads(Id, leading.FailoverEpoch);
         return message;
