@@ -21,13 +21,16 @@ internal sealed class ClusterRun
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
     private readonly Convergence _convergence;
+    private readonly AdviceChecker _advice;
 
     private ClusterRun(ClusterWorld world, IReadOnlyList<string>? faults)
     {
         _world = world;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new Convergence(world);
+        _advice = new AdviceChecker(world);
         SentinelChecker.Watch(world);
+        StandingChecker.Watch(world, _faults.Budget);
     }
 
     /// <summary>Runs the world of a seed.</summary>
@@ -106,6 +109,7 @@ internal sealed class ClusterRun
     private void Recover()
     {
         var missing = _convergence.Await(_faults.Budget.MayNeedOperator ? OperatorPatienceMs : RecoveryMaxMs);
+        _advice.Check();
         if (missing is not null && _faults.Budget.MayNeedOperator)
             missing = new LossRecovery(_world, _convergence).Run(RecoveryMaxMs);
         if (missing is not null && IncrementRepair.TryRun(_world))

@@ -45,6 +45,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>A process has logged a line.</summary>
     public event Action<Host, string>? Logged;
 
+    /// <summary>A process is about to start.</summary>
+    public event Action<Host>? Starting;
+
     /// <summary>A process has ended, for whatever reason.</summary>
     public event Action<Host>? Ended;
 
@@ -120,6 +123,8 @@ internal sealed class ClusterWorld : IDisposable
         Trace.Note(host.Name, $"| {line}");
         Logged?.Invoke(host, line);
     }
+
+    public void OnStarting(Host host) => Starting?.Invoke(host);
 
     public void OnEnded(Host host) => Ended?.Invoke(host);
 

@@ -34,6 +34,9 @@ internal sealed class Host
 
     public string Address => Plan.Address;
 
+    /// <summary>Where its process keeps its files.</summary>
+    public string Directory => $"/data/{Name}";
+
     public bool HasData => Plan.Roles.HasFlag(RoleSet.Data);
 
     public bool HasSentinel => Plan.Roles.HasFlag(RoleSet.Sentinel);
@@ -70,6 +73,7 @@ internal sealed class Host
             return;
         _world.Trace.Note(Name, "starts");
         _world.Fabric.PowerOn(Address);
+        _world.OnStarting(this);
         Process = new HostProcess(_world, this);
         Process.Node.Start();
     }

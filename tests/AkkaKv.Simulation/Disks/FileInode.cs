@@ -86,6 +86,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
             _durable[offset] ^= (byte)(1 << bit);
     }
 
+    /// <summary>Damages the cache, and not the device.</summary>
+    public void ZeroCachedEnd(int length) => CollectionsMarshal.AsSpan(_cached)[^length..].Clear();
+
     private static void Resize(List<byte> bytes, int length)
     {
         var before = bytes.Count;

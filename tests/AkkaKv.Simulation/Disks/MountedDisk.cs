@@ -8,7 +8,6 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     private const UnixFileMode UsualPermissions = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly List<OpenFile> _openFiles = [];
-    private bool _hasEnded;
 
     public string BootId { get; } = disk.BootId;
 
@@ -16,7 +15,9 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     public IReadOnlyList<OpenFile> OpenFiles => _openFiles;
 
-    private FileTree Tree => _hasEnded ? throw DiskErrors.Unmounted() : tree;
+    public bool HasEnded { get; private set; }
+
+    private FileTree Tree => HasEnded ? throw DiskErrors.Unmounted() : tree;
 
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null)
     {
@@ -134,19 +135,19 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     /// <summary>The process has ended.</summary>
     public void End()
     {
-        _hasEnded = true;
+        HasEnded = true;
         _openFiles.Clear();
     }
 
     public void ThrowIfEnded()
     {
-        if (_hasEnded)
+        if (HasEnded)
             throw DiskErrors.Unmounted();
     }
 
     public void Close(OpenFile file) => _openFiles.Remove(file);
 
-    private Inode? Find(string path) => _hasEnded ? null : tree.Find(path);
+    private Inode? Find(string path) => HasEnded ? null : tree.Find(path);
 
     private DirectoryInode GetDirectory(string path) => Tree.Find(path) as DirectoryInode ?? throw DiskErrors.NoDirectory(path);
 
@@ -161,5 +162,6 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
             throw DiskErrors.Broken(target);
         tree.Rename(tree.Locate(source), entry);
         disk.CountOperation();
+        disk.CountOperation(CrashPoint.AfterRename);
     }
 }

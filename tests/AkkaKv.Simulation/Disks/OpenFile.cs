@@ -35,6 +35,14 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
         if (bytes.IsEmpty)
             return;
         var fitting = disk.Capacity is { } capacity ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length) : bytes.Length;
+        if (disk.MayCrashAt(CrashPoint.InsideWrite))
+        {
+            inode.Write(bytes[..Math.Min(fitting, disk.PartOf(bytes.Length))], checked((int)offset));
+            disk.CountOperation(CrashPoint.InsideWrite);
+            if (mount.HasEnded)
+                return;
+        }
+
         var isBroken = disk.Fails(disk.FailWrites);
         inode.Write(bytes[..(isBroken ? Math.Min(fitting, disk.PartOf(bytes.Length)) : fitting)], checked((int)offset));
         inode.LastWriteUtc = disk.UtcNow;

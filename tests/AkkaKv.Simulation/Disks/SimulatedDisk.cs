@@ -14,6 +14,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     private readonly List<MountedDisk> _mounts = [];
     private int _mountCount;
     private int _operationsBeforeCrash;
+    private CrashPoint _crashPoint;
     private Action? _crash;
 
     /// <summary>Changes with each <see cref="PowerCut"/>.</summary>
@@ -69,12 +70,12 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     }
 
     /// <summary>
-    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> successful calls that change or sync something; for 0, at once. That call still returns
+    /// Calls <paramref name="crash"/> once, inside the last of the next <paramref name="operations"/> calls that have such a <paramref name="point"/>; for 0, at once. That call still returns
     /// normally. <see cref="Unmount"/> cancels it.
     /// </summary>
-    public void CrashAfter(int operations, Action crash)
+    public void CrashAfter(int operations, Action crash, CrashPoint point = CrashPoint.AfterCall)
     {
-        (_operationsBeforeCrash, _crash) = (operations, crash);
+        (_operationsBeforeCrash, _crash, _crashPoint) = (operations, crash, point);
         CrashIfDue();
     }
 
@@ -84,10 +85,26 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
         if (files.Length == 0)
             return null;
-        var (path, file) = random.Pick(files);
+
+        // Most bytes are in the largest file, but the small ones have formats of their own.
+        var (path, file) = random.Chance(0.5) ? files.MaxBy(found => found.File.Length) : random.Pick(files);
         var offset = (int)random.Between(0, file.Length - 1);
         file.FlipBit(offset, (int)random.Between(0, 7));
         return (path, offset);
+    }
+
+    /// <summary>
+    /// Makes the last bytes of the newest non-empty file that passes the filter read as zeros until the next <see cref="PowerCut"/>. Returns its path, or null if there is none.
+    /// </summary>
+    public string? ZeroEnd(Func<string, bool> filter, int lengthMax)
+    {
+        var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
+        if (files.Length == 0)
+            return null;
+        var (path, file) = files.MaxBy(found => found.File.LastWriteUtc);
+        file.Sync();
+        file.ZeroCachedEnd((int)random.Between(1, Math.Min(lengthMax, file.Length)));
+        return path;
     }
 
     /// <summary>Removes all files and directories for good.</summary>
@@ -129,8 +146,12 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>How many bytes of a failing write are stored.</summary>
     internal int PartOf(int length) => (int)random.Between(0, length - 1);
 
-    internal void CountOperation()
+    internal bool MayCrashAt(CrashPoint point) => _crash is not null && _crashPoint == point;
+
+    internal void CountOperation(CrashPoint point = CrashPoint.AfterCall)
     {
+        if (!MayCrashAt(point))
+            return;
         _operationsBeforeCrash--;
         CrashIfDue();
     }

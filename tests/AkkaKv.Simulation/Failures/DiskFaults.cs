@@ -3,26 +3,23 @@ using AkkaKv.Simulation.Disks;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Disks that fail, fill up, lose their files or go back in time.</summary>
+/// <summary>Disks that fail, fill up or lose their files, and crashes in the middle of their work.</summary>
 internal static class DiskFaults
 {
     public static readonly Fault[] All =
     [
         new("slow-disk", SlowDown),
-        new("full-disk", (scene, host) => Break(scene, host, disk => disk.Capacity = disk.Used + scene.Random.Pick(0, 100, 20_000))),
-        new("failing-writes", (scene, host) => Break(scene, host, disk => disk.FailWrites = scene.Random.Pick(0.1, 1))),
-        new("failing-fsyncs", (scene, host) => Break(scene, host, disk => disk.FailFsyncs = scene.Random.Pick(0.2, 1))),
+        new("full-disk", (scene, host) => Break(scene, host, disk => disk.Capacity = disk.Used + scene.Random.Pick(0, 0, 100, 20_000))),
+        new("failing-writes", (scene, host) => Break(scene, host, disk => disk.FailWrites = scene.Random.Pick(0.1, 1, 1))),
+        new("failing-fsyncs", (scene, host) => Break(scene, host, disk => disk.FailFsyncs = scene.Random.Pick(0.2, 1, 1))),
         new("failing-renames", (scene, host) => Break(scene, host, disk => disk.FailRenames = scene.Random.Pick(0.3, 1))),
         new("wipe", Wipe),
         new("wipe-sentinels", WipeSentinels) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false } },
-        new("flip-bit", FlipBit) { Fits = options => options.HasQuorum },
-        new("older-copy", GoBackToCopy) { Fits = options => options.HasQuorum },
+        new("crash-in-write", (scene, host) => CrashAt(CrashPoint.InsideWrite, scene, host)),
+        new("crash-at-rename", (scene, host) => scene.GroupOf(host).Count(member => (member == host || scene.Random.Chance(0.5)) && CrashAt(CrashPoint.AfterRename, scene, member)) > 0),
     ];
 
-    /// <summary>The files with keys, except those that a node has put aside.</summary>
-    public static bool IsDataFile(string path) =>
-        (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
-        && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
+    private const long ArmedMinMs = 5_000;
 
     private static bool SlowDown(FaultScene scene, Host host)
     {
@@ -69,31 +66,14 @@ internal static class DiskFaults
         host.Wipe();
     }
 
-    private static bool FlipBit(FaultScene scene, Host host)
+    /// <summary>The process or the machine dies at one of the next calls of a kind, which may be long in coming.</summary>
+    private static bool CrashAt(CrashPoint point, FaultScene scene, Host host)
     {
-        if (!host.HasData || !scene.Budget.TrySpend(host))
+        if (host.HasRouter || host.Process is null)
             return false;
-        scene.HoldDown(host);
-        host.Kill();
-        host.Disk.FlipBit(IsDataFile);
-        return true;
-    }
-
-    /// <summary>A volume is restored from a snapshot, and the operator deletes <c>quorum.json</c> as the manual says.</summary>
-    private static bool GoBackToCopy(FaultScene scene, Host host)
-    {
-        if (!host.HasData || host.HasSentinel)
-            return false;
-        var copy = host.Disk.Snapshot();
-        scene.RepairAfter(scene.DrawDurationMs(), () =>
-        {
-            if (!scene.Budget.TrySpend(host))
-                return;
-            host.Kill();
-            scene.World.Trace.Note(host.Name, "goes back to an older copy of its disk");
-            host.Disk.Wipe();
-            host.Disk.Restore(copy, path => !path.EndsWith("/quorum.json", StringComparison.Ordinal));
-        });
+        var isArmed = true;
+        scene.RepairAfter(scene.DrawDurationMs() + ArmedMinMs, () => isArmed = false);
+        host.Disk.CrashAfter(scene.Random.Pick(1, 1, 2, 3), () => _ = isArmed && scene.Cause(scene.Random.Pick("kill", "kill", "power-cut"), host), point);
         return true;
     }
 }

@@ -7,6 +7,8 @@ namespace AkkaKv.Simulation.Failures;
 internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, LossBudget budget, long durationMaxMs)
 {
     private readonly List<Action> _repairs = [];
+    private (long AddedMs, long MaxMs) _duration = (0, long.MaxValue);
+    private int _healings;
 
     public ClusterWorld World => world;
 
@@ -15,7 +17,46 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
     public LossBudget Budget => budget;
 
     /// <summary>Short durations are as likely as long ones, on a logarithmic scale.</summary>
-    public long DrawDurationMs() => random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5));
+    public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
+
+    /// <summary>Causes faults whose durations lie between two bounds. Returns an action that repairs them earlier.</summary>
+    public Action Lasting(long minMs, long maxMs, Action cause)
+    {
+        var (before, outer) = (_repairs.ToList(), _duration);
+        _duration = (minMs, maxMs);
+        cause();
+        _duration = outer;
+        var added = _repairs.Except(before).ToList();
+        return () => added.ForEach(Repair);
+    }
+
+    /// <summary>Does something later, unless the world has been healed by then.</summary>
+    public void Later(long delayMs, Action action)
+    {
+        var healings = _healings;
+        world.Queue.AfterMs(delayMs, () =>
+        {
+            if (healings == _healings)
+                action();
+        });
+    }
+
+    /// <summary>Makes a fault happen, and notes that in the trace and the statistics. False if it does not apply.</summary>
+    public bool Cause(Fault fault, Host host)
+    {
+        if (!fault.Fits(world.Options))
+            return false;
+        world.Trace.Note("fault", $"{fault.Name} at {host.Name}");
+        var hasHappened = fault.Happen(this, host);
+        if (hasHappened)
+            world.Count(fault.Name);
+        else
+            world.Trace.Note("fault", "does not apply");
+        return hasHappened;
+    }
+
+    /// <summary>The same for a fault that another one consists of.</summary>
+    public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
 
     /// <summary>Repairs a fault after a while, or when the world is healed.</summary>
     public void RepairAfter(long durationMs, Action repair)
@@ -23,11 +64,7 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
         // A delegate of its own, because two repairs may be equal.
         Action once = () => repair();
         _repairs.Add(once);
-        world.Queue.AfterMs(durationMs, () =>
-        {
-            if (_repairs.Remove(once))
-                repair();
-        });
+        world.Queue.AfterMs(durationMs, () => Repair(once));
     }
 
     /// <summary>Keeps a host's process from being started for a while.</summary>
@@ -39,6 +76,7 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
 
     public void RepairAll()
     {
+        _healings++;
         var repairs = _repairs.ToList();
         _repairs.Clear();
         repairs.ForEach(repair => repair());
@@ -51,4 +89,10 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
     /// <summary>The hosts that fail together with one: its shard, or all sentinels, or all routers.</summary>
     public List<Host> GroupOf(Host host) =>
         host.HasData ? world.Monitoring.ShardOf(host) : [.. world.Hosts.Where(other => other.Plan.Roles == host.Plan.Roles)];
+
+    private void Repair(Action repair)
+    {
+        if (_repairs.Remove(repair))
+            repair();
+    }
 }

@@ -10,6 +10,8 @@ namespace AkkaKv.Simulation.Failures;
 /// </summary>
 internal sealed class FaultSchedule
 {
+    private const int TriesMax = 3;
+
     private readonly ClusterWorld _world;
     private readonly SimulationRandom _random;
     private readonly FaultScene _scene;
@@ -38,7 +40,7 @@ internal sealed class FaultSchedule
         world.Logged += (host, _) => OnLogged(host);
     }
 
-    public static IEnumerable<Fault> Known => [.. ProcessFaults.All, .. DiskFaults.All, .. NetworkFaults.All, .. ShardActions.All, .. NodeActions.All];
+    public static IEnumerable<Fault> Known => [.. ProcessFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All, .. ShardActions.All, .. NodeActions.All];
 
     public LossBudget Budget { get; }
 
@@ -66,16 +68,28 @@ internal sealed class FaultSchedule
         if (!_isOn || round != _round)
             return;
         _triggersLeft = 2;
-        var focus = PickFocus();
-        Strike(focus);
-        var delayMs = 0L;
-        for (var more = _random.Between(0, _burstMax - 1); more > 0; more--)
-        {
-            delayMs += _random.Between(0, _random.Pick(5, 100, 1_500));
-            _world.Queue.AfterMs(delayMs, () => Strike(_random.Chance(0.7) ? _scene.Pick(_scene.GroupOf(focus))! : PickFocus()));
-        }
+        Burst(PickFocus());
         PlanBurst(round);
     });
+
+    /// <summary>In half of the bursts no fault ends before the last one has struck.</summary>
+    private void Burst(Host focus)
+    {
+        List<long> delaysMs = [0];
+        for (var more = _random.Between(0, _burstMax - 1); more > 0; more--)
+            delaysMs.Add(delaysMs[^1] + _random.Between(0, _random.Pick(5, 100, 1_500)));
+        var overlaps = _random.Chance(0.5);
+        foreach (var delayMs in delaysMs)
+        {
+            _scene.Later(delayMs, () =>
+            {
+                var host = delayMs == 0 ? focus : PickRelated(focus);
+                _scene.Lasting(overlaps ? delaysMs[^1] - delayMs : 0, long.MaxValue, () => Strike(host));
+            });
+        }
+    }
+
+    private Host PickRelated(Host focus) => _random.Chance(0.75) ? _scene.Pick(_scene.GroupOf(focus))! : PickFocus();
 
     private Host PickFocus() =>
         (_random.Chance(0.45) ? _scene.Pick(_world.Monitoring.Masters) : _random.Chance(0.5) ? _scene.Pick(_world.DataHosts) : null)
@@ -93,10 +107,9 @@ internal sealed class FaultSchedule
     {
         if (!_isOn || _scene.Pick(_kinds) is not { } kind)
             return;
-        _world.Trace.Note("fault", $"{kind.Name} at {host.Name}");
-        if (kind.Happen(_scene, host))
-            _world.Count(kind.Name);
-        else
-            _world.Trace.Note("fault", "does not apply");
+
+        // Many faults apply to one role only, and a world has too little time to waste a strike.
+        for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
+            host = PickFocus();
     }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Node.Durability;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
 
@@ -26,6 +27,9 @@ internal sealed class LossBudget
 
     /// <summary>Several nodes of a shard may have lost writes at the same time.</summary>
     public bool MayNeedOperator { get; private set; }
+
+    /// <summary>Whether a node may have lost writes, and has not been seen complete since.</summary>
+    public bool IsSuspect(Host node) => _suspectUntilMs.ContainsKey(node);
 
     /// <summary>Whether one more node may lose writes now. If so, it counts as having lost some until it is seen complete again.</summary>
     /// <param name="node">The node.</param>
@@ -78,10 +82,12 @@ internal sealed class LossBudget
         _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
     }
 
-    /// <summary>Without an append-only file, the end of a process is a loss.</summary>
+    /// <summary>Without an append-only file, the end of a process is a loss. After a full resynchronisation a node has none until it has written a new base.</summary>
     private void OnEnded(Host host)
     {
-        if (host.HasData && _world.Options is { HasQuorum: true, AppendFsync: null })
+        if (!host.HasData || !_world.Options.HasQuorum)
+            return;
+        if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: KeptBy.Memory, EndedAt: null })
             Suspect(host, 0);
     }
 

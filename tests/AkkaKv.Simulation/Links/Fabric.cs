@@ -31,6 +31,9 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
     private readonly List<TcpEnd> _ends = [];
     private int _connections;
 
+    /// <summary>The owner of an end has given it bytes to send. Checkers listen to it, as tcpdump would.</summary>
+    public event Action<TcpEnd, ReadOnlySpan<byte>>? Sent;
+
     public EventQueue Queue => queue;
 
     public SimulationRandom Random => random;
@@ -41,6 +44,8 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
 
     /// <summary>The ends of all connections that their owners have not closed.</summary>
     public IReadOnlyList<TcpEnd> OpenEnds => _ends;
+
+    public void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);
 
     public long DrawDelayUs() => random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
 

@@ -50,6 +50,7 @@ internal sealed class TcpEnd
     {
         if (IsClosed || IsReset || bytes.IsEmpty)
             return;
+        _fabric.OnSent(this, bytes);
         while (bytes.Length > 1 && _fabric.Random.Chance(_fabric.Weather.SplitChance))
         {
             var length = (int)_fabric.Random.Between(1, bytes.Length - 1);

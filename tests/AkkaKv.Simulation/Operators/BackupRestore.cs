@@ -1,6 +1,6 @@
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
@@ -9,6 +9,7 @@ namespace AkkaKv.Simulation.Operators;
 internal sealed class BackupRestore
 {
     private const long StepMaxMs = 30_000;
+    private const long LookEveryMs = 100;
 
     private readonly ClusterWorld _world;
     private readonly List<Host> _shard;
@@ -29,6 +30,26 @@ internal sealed class BackupRestore
         return isSaved == true ? new BackupRestore(world, world.Monitoring.ShardOf(master), master.Disk.Mount().ReadAllBytes(PathOf(master, "dump.rdb"))) : null;
     }
 
+    /// <summary>A mistake: the operator restores one node as if it had no quorum, and leaves its <c>quorum.json</c> in place. The shard must keep its present data.</summary>
+    public static bool RestoreOneNode(FaultScene scene, Host node)
+    {
+        const int StopTriesMax = 30;
+        if (!node.HasData || !node.IsServing)
+            return false;
+        byte[]? backup = null;
+        scene.World.Cli.Order(node, ["SAVE"], reply =>
+        {
+            if (reply is { IsError: false } && node.Disk.Mount() is var disk && disk.FileExists(PathOf(node, "dump.rdb")))
+                backup = disk.ReadAllBytes(PathOf(node, "dump.rdb"));
+        });
+        scene.Later(scene.Random.Between(500, 2_000), () =>
+        {
+            if (backup is not null && scene.Cause(scene.Random.Pick("terminate", "terminate", "terminate", "kill"), node))
+                ReplaceWhenStopped(scene, node, backup, StopTriesMax);
+        });
+        return true;
+    }
+
     public void Restore()
     {
         _world.Count("restore");
@@ -40,16 +61,52 @@ internal sealed class BackupRestore
         foreach (var node in nodes)
         {
             node.Kill();
-            _world.Trace.Note(node.Name, "gets the backup in place of its files");
-            var disk = node.Disk.Mount();
-            foreach (var (path, _) in node.Disk.Files.Where(file => DiskFaults.IsDataFile(file.Path) || file.Path == PathOf(node, "quorum.json")))
-                disk.Delete(path);
-            DurableFiles.Write(disk, PathOf(node, "dump.rdb"), _backup);
-            node.Disk.Unmount();
+            ReplaceDataFiles(_world, node, _backup);
+            DeleteRecord(node);
         }
         nodes.ForEach(node => node.Release());
         _world.RunUntil(() => nodes.TrueForAll(node => node.IsServing), StepMaxMs);
     }
 
-    private static string PathOf(Host node, string file) => $"/data/{node.Name}/{file}";
+    /// <summary>Waits for the node to stop, and kills it if it takes too long.</summary>
+    private static void ReplaceWhenStopped(FaultScene scene, Host node, byte[] backup, int triesLeft) => scene.Later(LookEveryMs, () =>
+    {
+        if (node.Process is not null && triesLeft > 0)
+        {
+            ReplaceWhenStopped(scene, node, backup, triesLeft - 1);
+            return;
+        }
+
+        if (!scene.Budget.TrySpend(node))
+            return;
+        node.Kill();
+        ReplaceDataFiles(scene.World, node, backup);
+        DeleteRecordWhenAsked(scene.World, node);
+    });
+
+    /// <summary>A node that refuses the files says that it takes the shard's data without <c>quorum.json</c>.</summary>
+    private static void DeleteRecordWhenAsked(ClusterWorld world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
+    {
+        if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))
+        {
+            world.Trace.Note(node.Name, "has its quorum.json deleted");
+            DeleteRecord(node);
+            node.NoteRepair();
+        }
+        else if (!node.IsServing)
+        {
+            DeleteRecordWhenAsked(world, node);
+        }
+    });
+
+    private static void ReplaceDataFiles(ClusterWorld world, Host node, byte[] backup)
+    {
+        world.Trace.Note(node.Name, "gets the backup in place of its data files");
+        var file = new DiskSnapshot.SavedFile(PathOf(node, "dump.rdb"), backup, UnixFileMode.UserRead | UnixFileMode.UserWrite, node.Disk.UtcNow);
+        node.Disk.Restore(new DiskSnapshot([], [file]), FileFaults.IsDataFile);
+    }
+
+    private static void DeleteRecord(Host node) => node.Disk.Restore(new DiskSnapshot([], []), path => path == PathOf(node, "quorum.json"));
+
+    private static string PathOf(Host node, string file) => $"{node.Directory}/{file}";
 }

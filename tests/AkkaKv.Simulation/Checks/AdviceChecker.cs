@@ -1,0 +1,35 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>When a shard waits for an operator to accept a loss, some log names the command.</summary>
+internal sealed class AdviceChecker
+{
+    private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
+
+    private readonly ClusterWorld _world;
+    private bool _isNamed;
+
+    public AdviceChecker(ClusterWorld world)
+    {
+        _world = world;
+        world.Logged += (_, line) => _isNamed |= line.Contains(Command, StringComparison.Ordinal);
+    }
+
+    /// <summary>To be called after each round of faults, when the cluster has had its time to come back by itself.</summary>
+    public void Check()
+    {
+        if (!_isNamed && _world.DataHosts.FirstOrDefault(WaitsForOperator) is { } node)
+            throw new InvariantViolation("advice", $"a majority of the shard of {node.Name} may have lost writes, and no log names {Command}");
+        _isNamed = false;
+    }
+
+    private bool WaitsForOperator(Host node)
+    {
+        if (_world.Monitoring.InfoOf(node)?.Quorum is not { Epoch: > 0 } quorum)
+            return false;
+        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf).Where(info => info?.Quorum is not null).ToList();
+        return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork) && members.Count(info => info!.Quorum!.IsWhole) < quorum.Majority;
+    }
+}
