@@ -14,28 +14,33 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
 
     private readonly LinkedList<IRunnable> _scheduled = [];
     private readonly List<(string Name, Action Run)> _unordered = [];
+    private readonly List<LinkedListNode<IRunnable>> _held = [];
     private bool _isBorrowed;
+    private int _keyspaceHolds;
+    private int _runningMailboxes;
 
     public Life Life => life;
 
     public SimulatedClock Clock => clock;
 
+    /// <summary>An actor is running, so whatever blocks now holds up its messages.</summary>
+    public bool IsInMailbox => _runningMailboxes > 0;
+
     /// <summary>Runs a mailbox on another thread, which is now and then kept from a processor.</summary>
     public void Schedule(IRunnable mailbox)
     {
         var entry = _scheduled.AddLast(mailbox);
-        life.After(random.Between(0, random.Chance(StarvationChance) ? StarvationMaxUs : HopMaxUs), () =>
-        {
-            if (entry.List is null)
-                return;
-            _scheduled.Remove(entry);
-            mailbox.Run();
-        });
+        life.After(random.Between(0, random.Chance(StarvationChance) ? StarvationMaxUs : HopMaxUs), () => RunScheduled(entry));
     }
 
     /// <summary>As the product's inline dispatcher does, mostly runs a mailbox on the caller's thread.</summary>
     public void Borrow(IRunnable mailbox)
     {
+        if (_keyspaceHolds > 0)
+        {
+            _held.Add(_scheduled.AddLast(mailbox));
+            return;
+        }
         if (_isBorrowed || life.IsOver || !random.Chance(InlineChance))
         {
             Schedule(mailbox);
@@ -44,12 +49,23 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         _isBorrowed = true;
         try
         {
-            mailbox.Run();
+            Run(mailbox);
         }
         finally
         {
             _isBorrowed = false;
         }
+    }
+
+    /// <summary>The keyspace begins a long command, and takes no message until <see cref="ReleaseKeyspace"/>. Only for a process without a sentinel, whose monitors borrow threads too.</summary>
+    public void HoldKeyspace() => _keyspaceHolds++;
+
+    public void ReleaseKeyspace()
+    {
+        if (--_keyspaceHolds > 0)
+            return;
+        _held.ForEach(entry => life.After(0, () => RunScheduled(entry)));
+        _held.Clear();
     }
 
     /// <summary>Collects steps that are asked for in an arbitrary order, and runs them a moment later, sorted.</summary>
@@ -68,6 +84,21 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         _scheduled.Remove(first);
         first.Value.Run();
         return true;
+    }
+
+    private void RunScheduled(LinkedListNode<IRunnable> entry)
+    {
+        if (entry.List is null)
+            return;
+        _scheduled.Remove(entry);
+        Run(entry.Value);
+    }
+
+    private void Run(IRunnable mailbox)
+    {
+        _runningMailboxes++;
+        mailbox.Run();
+        _runningMailboxes--;
     }
 
     private void RunUnordered()

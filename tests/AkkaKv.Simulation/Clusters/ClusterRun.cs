@@ -22,6 +22,9 @@ internal sealed class ClusterRun
     private readonly FaultSchedule _faults;
     private readonly Convergence _convergence;
     private readonly AdviceChecker _advice;
+    private readonly FaultScene _calmScene;
+    private readonly LastingFault? _lasting;
+    private readonly HarmlessFaults? _harmless;
 
     private ClusterRun(ClusterWorld world, IReadOnlyList<string>? faults)
     {
@@ -29,7 +32,13 @@ internal sealed class ClusterRun
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new Convergence(world);
         _advice = new AdviceChecker(world);
+        _calmScene = new FaultScene(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
+        _lasting = LastingFault.Draw(world.Options, _calmScene.Random);
+        _harmless = HarmlessFaults.Draw(world.Options, _calmScene.Random);
         SentinelChecker.Watch(world);
+        FormerMasterChecker.Watch(world);
+        DepartureChecker.Watch(world);
+        SentinelFileChecker.Watch(world);
         StandingChecker.Watch(world, _faults.Budget);
     }
 
@@ -68,7 +77,8 @@ internal sealed class ClusterRun
     {
         var random = new SimulationRandom(seed);
         using var world = new ClusterWorld(ClusterOptions.Draw(random.Fork()), random, TraceLevel.None);
-        return world.Options.Features.Concat(new ClusterRun(world, null)._faults.Features).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var run = new ClusterRun(world, null);
+        return new HashSet<string>([.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? []], StringComparer.OrdinalIgnoreCase);
     }
 
     private void Play()
@@ -77,9 +87,20 @@ internal sealed class ClusterRun
         Expect(_convergence.Await(StartMaxMs), "start");
         _world.Workload.Start();
         _world.Run(_world.Random.Between(500, 3_000));
-        for (var rounds = _world.Random.Pick(1, 2, 2, 3); rounds > 0; rounds--)
+        if (_harmless is not null)
+        {
+            _harmless.Check(_calmScene);
+            Recover();
+        }
+
+        for (var rounds = _harmless is null ? _world.Random.Pick(1, 2, 2, 3) : 1; rounds > 0; rounds--)
             PlayRound();
-        if (_world.Random.Chance(TimedFailoverChance))
+        if (_lasting is not null)
+        {
+            _lasting.Check(_calmScene);
+            Recover();
+        }
+        else if (_world.Random.Chance(TimedFailoverChance))
         {
             FailoverTime.Check(_world);
             Recover();

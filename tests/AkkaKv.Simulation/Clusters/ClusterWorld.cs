@@ -48,6 +48,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>A process is about to start.</summary>
     public event Action<Host>? Starting;
 
+    /// <summary>A process gets SIGTERM.</summary>
+    public event Action<Host>? Signalled;
+
     /// <summary>A process has ended, for whatever reason.</summary>
     public event Action<Host>? Ended;
 
@@ -125,6 +128,8 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     public void OnStarting(Host host) => Starting?.Invoke(host);
+
+    public void OnSignalled(Host host) => Signalled?.Invoke(host);
 
     public void OnEnded(Host host) => Ended?.Invoke(host);
 

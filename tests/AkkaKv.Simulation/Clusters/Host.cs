@@ -26,6 +26,7 @@ internal sealed class Host
             BackgroundDelayMaxUs = options.BackgroundDelayMaxUs,
         };
         Disk = new SimulatedDisk(random.Fork(), () => Hardware.Origin.AddMilliseconds(world.Queue.NowMs + Hardware.DateErrorMs));
+        Disk.Syncing += () => Process?.OnSyncing();
     }
 
     public HostPlan Plan { get; }
@@ -112,7 +113,7 @@ internal sealed class Host
     public void Terminate()
     {
         _world.Trace.Note(Name, "gets SIGTERM");
-        Process?.Node.Signal(isInterrupt: false);
+        Process?.Terminate();
     }
 
     public override string ToString() => Name;

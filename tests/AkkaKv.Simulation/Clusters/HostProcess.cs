@@ -54,6 +54,25 @@ internal sealed class HostProcess : IProcessShell
     /// <summary>It has loaded its data and opened its ports.</summary>
     public bool IsServing { get; private set; }
 
+    public ActorThreads Threads => _threads;
+
+    /// <summary>It has got SIGTERM.</summary>
+    public bool WasSignalled { get; private set; }
+
+    /// <summary>SIGTERM.</summary>
+    public void Terminate()
+    {
+        WasSignalled = true;
+        _world.OnSignalled(_host);
+        Node.Signal(isInterrupt: false);
+    }
+
+    public void OnSyncing()
+    {
+        if (_threads.IsInMailbox)
+            Life.Spend(_host.Hardware.BlockingSyncMs * 1_000_000);
+    }
+
     /// <summary>From now on nothing that the process does has an effect. It may be in the middle of an event, so it is cleaned up later.</summary>
     public void End(bool isPowerCut)
     {
@@ -101,8 +120,13 @@ internal sealed class HostProcess : IProcessShell
 
     public void OnExited(ProcessExit exit)
     {
-        if (!Life.IsOver)
-            _host.OnExited(exit);
+        if (Life.IsOver)
+            return;
+
+        // The service manager would hide that, and without files the node would come back empty.
+        if (exit is ProcessExit.Stopped or ProcessExit.DataLost && !WasSignalled)
+            _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
+        _host.OnExited(exit);
     }
 
     private bool RunBackgroundWork()

@@ -64,6 +64,7 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
     public void Sync()
     {
         Require(access);
+        disk.OnSyncing();
         if (disk.Fails(disk.FailFsyncs))
         {
             inode.MarkClean();

@@ -17,6 +17,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     private CrashPoint _crashPoint;
     private Action? _crash;
 
+    /// <summary>A process calls fsync on a file.</summary>
+    public event Action? Syncing;
+
     /// <summary>Changes with each <see cref="PowerCut"/>.</summary>
     public string BootId { get; private set; } = NewBootId(random);
 
@@ -139,6 +142,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
 
         _tree.SyncAll();
     }
+
+    internal void OnSyncing() => Syncing?.Invoke();
 
     /// <summary>Draws nothing for a fault that is switched off.</summary>
     internal bool Fails(double probability) => probability > 0 && random.Chance(probability);

@@ -40,12 +40,16 @@ internal sealed class FaultSchedule
         world.Logged += (host, _) => OnLogged(host);
     }
 
-    public static IEnumerable<Fault> Known => [.. ProcessFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All, .. ShardActions.All, .. NodeActions.All];
+    public static IEnumerable<Fault> Known =>
+    [
+        .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All,
+        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectory.All,
+    ];
 
     public LossBudget Budget { get; }
 
     /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
-    public IEnumerable<string> Features => _kinds.Select(kind => kind.Name);
+    public IEnumerable<string> Features => _kinds.Select(kind => kind.Name).Append(Budget.IsReckless ? "reckless" : "cautious");
 
     public void Begin()
     {

@@ -25,6 +25,9 @@ internal sealed class LossBudget
         world.Ended += OnEnded;
     }
 
+    /// <summary>Faults may hit several nodes of a shard at once.</summary>
+    public bool IsReckless => _isReckless;
+
     /// <summary>Several nodes of a shard may have lost writes at the same time.</summary>
     public bool MayNeedOperator { get; private set; }
 

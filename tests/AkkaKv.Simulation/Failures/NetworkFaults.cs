@@ -13,6 +13,7 @@ internal static class NetworkFaults
         new("cut-from-peers", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.GroupOf(host)))),
         new("cut-from-sentinels", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.SentinelHosts))),
         new("cut-some", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.Hosts.Where(_ => scene.Random.Chance(0.3))))),
+        new("firewall", RaiseFirewall),
         new("reset-connections", (scene, host) => ForSomeConnections(scene, host, end => { end.Reset(); end.Peer.Reset(); })),
         new("stall-connections", (scene, host) => ForSomeConnections(scene, host, end => Stall(scene, scene.Random.Chance(0.5) ? end : end.Peer))),
         new("bad-weather", (scene, _) => Storm(scene)),
@@ -26,13 +27,33 @@ internal static class NetworkFaults
         return Cut(scene, side, [.. AddressesOf(scene.World.Hosts).Except(side)]);
     }
 
+    /// <summary>A firewall that answers with resets. To the others the host looks as if its process had died.</summary>
+    private static bool RaiseFirewall(FaultScene scene, Host host)
+    {
+        var others = AddressesOf(scene.Random.Chance(0.5) ? scene.World.Hosts : scene.World.SentinelHosts);
+        Block(scene, [host.Address], others, port: null, Passage.Rejected, (true, true));
+        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && end.Peer.Host != host.Address && others.Contains(end.Peer.Host)).ToList())
+        {
+            end.Reset();
+            end.Peer.Reset();
+        }
+
+        return true;
+    }
+
     /// <summary>Mostly both directions and all ports; sometimes one direction, one port, or a firewall that rejects.</summary>
     private static bool Cut(FaultScene scene, List<string> one, List<string> other)
     {
         var random = scene.Random;
-        var port = random.Pick<int?>(null, null, null, null, Topology.DataPort, Topology.ClusterPort);
+        var port = random.Pick<int?>(null, null, null, null, Topology.DataPort, Topology.ClusterPort, Topology.ClusterPort);
         var effect = random.Chance(0.2) ? Passage.Rejected : Passage.Dropped;
-        var (blocksOut, blocksIn) = random.Pick((true, true), (true, true), (true, true), (true, false), (false, true));
+        Block(scene, one, other, port, effect, random.Pick((true, true), (true, true), (true, true), (true, false), (false, true)));
+        return true;
+    }
+
+    private static void Block(FaultScene scene, List<string> one, List<string> other, int? port, Passage effect, (bool Out, bool In) directions)
+    {
+        var (blocksOut, blocksIn) = directions;
         var pairs = one.SelectMany(from => other.Where(to => to != from).Select(to => (From: from, To: to))).ToList();
         List<Rule> rules =
         [
@@ -47,7 +68,6 @@ internal static class NetworkFaults
             scene.World.Trace.Note("network", $"open again: {text}");
             scene.World.Fabric.Remove(rules);
         });
-        return true;
     }
 
     private static bool ForSomeConnections(FaultScene scene, Host host, Action<TcpEnd> fault)

@@ -13,6 +13,8 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
     {
         world.Count("accept-data-loss");
         world.Workload.AllowLoss();
+        var accepted = new AcceptedLoss(world);
+        accepted.Prepare();
         string? missing;
         var endMs = world.Queue.NowMs + timeoutMs;
         do
@@ -31,6 +33,8 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         while (missing is not null && world.Queue.NowMs < endMs);
 
         world.Workload.EndLoss();
+        if (missing is null)
+            accepted.Check();
         return missing;
     }
 

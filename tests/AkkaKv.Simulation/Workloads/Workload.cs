@@ -11,6 +11,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
     private readonly WorkloadContext _context = new(options, target, network, queue, trace);
     private readonly ReferenceEngine _reference = new(target.UnixStartMs);
+    private readonly HashSet<string> _coldKeys = [];
 
     /// <summary>The writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
@@ -29,6 +30,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         foreach (var kind in options.Kinds)
             Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
     }
+
+    /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
+    public bool IsCold(string key) => _coldKeys.Contains(key);
 
     /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.</summary>
     public void AllowLoss() => _context.AllowLoss();
@@ -101,6 +105,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)
     {
         var writer = new SequentialClient(_context, _reference, chance, "cold", DataShapes.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
+        writer.Writing += write => _coldKeys.Add(write.Commands[0][1]);
         writer.Start(400);
         if (!hasSubscriber)
             return;

@@ -1,0 +1,61 @@
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>A data node's time between SIGTERM and its end, and whom it could talk to throughout.</summary>
+internal sealed class Departure
+{
+    private const long LookEveryMs = 200;
+
+    private readonly ClusterWorld _world;
+    private readonly HostProcess _process;
+    private readonly SimulatedMember? _member;
+    private readonly List<(Host Host, SimulatedMember Member)> _witnesses;
+
+    public Departure(ClusterWorld world, Host node, HostProcess process, Func<Host, SimulatedMember, bool> isWitness)
+    {
+        (_world, Node, _process, _member, BegunAtMs) = (world, node, process, world.Membership.At(node.Address), world.Queue.NowMs);
+        _witnesses = [];
+        foreach (var host in world.Hosts.Where(host => host != node))
+        {
+            if (world.Membership.At(host.Address) is { } member && isWitness(host, member))
+                _witnesses.Add((host, member));
+        }
+
+        Look();
+    }
+
+    public Host Node { get; }
+
+    public long BegunAtMs { get; }
+
+    /// <summary>When it was last seen waiting.</summary>
+    public long SeenAtMs { get; private set; }
+
+    /// <summary>It has been well all the time, has known every running sentinel, and no link was cut.</summary>
+    public bool IsUndisturbed { get; private set; } = true;
+
+    /// <summary>The node has ended in order, and so was not killed.</summary>
+    public bool HasStopped { get; set; }
+
+    public bool IsWaiting => !_process.Life.IsOver && !HasStopped;
+
+    /// <summary>The processes that should answer the node, and that have been well and known to it all the time.</summary>
+    public IEnumerable<Host> Witnesses => _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
+
+    private bool IsWell(Host host) => host is { IsServing: true, Hardware.BlockingSyncMs: 0 } && host.Hardware.ClockReadingNs == _world.Options.ClockReadingNs;
+
+    private bool Knows(SimulatedMember? other) => other is null || _member?.Members.Contains(other.Self) == true;
+
+    private void Look()
+    {
+        if (!IsWaiting)
+            return;
+        SeenAtMs = _world.Queue.NowMs;
+        IsUndisturbed &= IsWell(Node) && !_world.Fabric.HasRules && _world.Fabric.Weather == _world.Options.Weather
+            && _world.SentinelHosts.All(sentinel => Knows(_world.Membership.At(sentinel.Address)));
+        _witnesses.RemoveAll(witness => !witness.Member.IsAlive || !IsWell(witness.Host) || !Knows(witness.Member));
+        _world.Queue.AfterMs(LookEveryMs, Look);
+    }
+}

@@ -1,0 +1,62 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>
+/// When a node begins to lead a quorum, no earlier master of its shard believes in its lease any more. Such a master could answer stale reads, but only for a moment, which a client seldom hits.
+/// </summary>
+internal sealed class FormerMasterChecker
+{
+    private const string Leads = "and leads epoch ";
+
+    /// <summary>A process that stands still answers when it goes on.</summary>
+    private const long TimeoutMs = 60_000;
+
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<Host, ClientLink> _links = [];
+
+    private FormerMasterChecker(ClusterWorld world) => _world = world;
+
+    public static void Watch(ClusterWorld world)
+    {
+        var checker = new FormerMasterChecker(world);
+        world.Monitoring.Heard += checker.OnHeard;
+        world.Logged += checker.OnLogged;
+        world.Ended += checker.OnEnded;
+    }
+
+    /// <summary>Connects to each master in advance, so that a question overtakes the news of its replacement as a client's request would.</summary>
+    private void OnHeard(Host node, NodeInfo info)
+    {
+        if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })
+            return;
+        _links[node] = _world.Cli.Connect(node, Topology.DataPort);
+        _links[node].Call(["PING"], TimeoutMs, _ => { });
+    }
+
+    private void OnEnded(Host node)
+    {
+        if (_links.Remove(node, out var link))
+            link.Close();
+    }
+
+    private void OnLogged(Host leader, string line)
+    {
+        var start = line.IndexOf(Leads, StringComparison.Ordinal);
+        if (start < 0 || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
+            return;
+        foreach (var other in _world.Monitoring.ShardOf(leader).Where(other => other != leader && _links.ContainsKey(other)))
+        {
+            _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>
+            {
+                if (reply is { IsError: false } && new NodeInfo(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info && info["write_lease"] == "held"
+                    && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
+                {
+                    _world.Fail("leases", $"{other.Name} holds a lease of epoch {quorum.Epoch} after {leader.Name} has begun to lead epoch {epoch}");
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>
+/// A round with only such faults as a master lives through, so it must not be replaced. Unless they slow down the master itself, it must keep its lease, too. Among other faults nobody could say
+/// whether a failover was needed.
+/// </summary>
+internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterSlowed)
+{
+    private const double Chance = 0.12;
+
+    /// <summary>A renewal can be late, and a new slot map takes a moment to arrive.</summary>
+    private const int PollsWithoutLeaseMax = 2;
+
+    private static readonly string[] AtMaster = ["long-commands", "overload"];
+    private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
+
+    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
+
+    /// <summary>Null: the world has no such round.</summary>
+    public static HarmlessFaults? Draw(ClusterOptions options, SimulationRandom random)
+    {
+        var names = random.Pick(AtMaster, InBackground);
+        List<Fault> faults = [.. FaultSchedule.Known.Where(kind => names.Contains(kind.Name) && kind.Fits(options) && random.Chance(0.7))];
+        return faults.Count > 0 && random.Chance(Chance) ? new HarmlessFaults(faults, isMasterSlowed: names == AtMaster) : null;
+    }
+
+    /// <summary>Plays the round in a cluster that is in order.</summary>
+    public void Check(FaultScene scene)
+    {
+        var world = scene.World;
+        if (scene.Pick(world.Monitoring.Masters.Where(host => !host.HasSentinel)) is not { } master)
+            return;
+        world.Count("harmless rounds");
+        var (shard, pollsWithoutLease) = (world.Monitoring.ShardOf(master), 0);
+        var durationMs = isMasterSlowed ? 8_000 + (8 * Math.Min(world.Options.DownAfterMs, 1_000)) : 6_000;
+        foreach (var fault in faults)
+            scene.Lasting(durationMs, durationMs, () => scene.Cause(fault, master));
+        world.Monitoring.Heard += OnHeard;
+        world.Run(durationMs);
+        world.Monitoring.Heard -= OnHeard;
+        world.Trace.Note("world", "is healed");
+        scene.RepairAll();
+
+        void OnHeard(Host node, NodeInfo info)
+        {
+            // A shard without slots is dissolved after a while.
+            if (shard.Contains(node) && world.Options.HasQuorum && info.Quorum is null)
+                shard.Clear();
+            if (!shard.Contains(node) || !master.IsWanted)
+                return;
+            if (node != master && info.IsMaster)
+                world.Fail("need", $"{node.Name} has replaced {master.Name}, which lived and did its work");
+            if (node == master && !isMasterSlowed)
+                pollsWithoutLease = info["write_lease"] == "held" ? 0 : pollsWithoutLease + 1;
+            if (pollsWithoutLease > PollsWithoutLeaseMax)
+                world.Fail("lease", $"{master.Name} has had no lease for a second, though all processes run and reach each other");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>A data node that gives up its files leaves those of the sentinel in its process alone. The other sentinels would make up for the loss, so no client would notice it.</summary>
+internal static class SentinelFileChecker
+{
+    public static void Watch(ClusterWorld world)
+    {
+        HashSet<HostProcess> hadFile = [];
+        world.Logged += (host, _) =>
+        {
+            if (host is not { HasData: true, HasSentinel: true, Process: { } process } || world.Options.Layout != Layout.FoundShards)
+                return;
+            if (host.Disk.Files.Any(file => file.Path == $"{host.Directory}/sentinel.json"))
+                hadFile.Add(process);
+            else if (hadFile.Contains(process))
+                world.Fail("sentinel's file", $"{host.Name} has removed its sentinel.json");
+        };
+    }
+}

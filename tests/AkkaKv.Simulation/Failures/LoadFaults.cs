@@ -1,0 +1,87 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>Processes that live and work, but slowly. None of these faults is a reason to replace a master.</summary>
+internal static class LoadFaults
+{
+    public static readonly Fault[] All =
+    [
+        new("long-commands", RunLongCommands),
+
+        // The pauses grow with down-after, and longer ones would cost more simulated time than they are worth.
+        new("overload", Overload) { Fits = options => options.DownAfterMs <= 1_000 },
+        new("stalled-fsyncs", (scene, _) => StallFsyncs(scene)) { Fits = options => !options.SentinelsShareHosts },
+    ];
+
+    /// <summary>A command advances in steps of this length, so it does not advance while its process stands still.</summary>
+    private const long StepMs = 20;
+
+    private const double PauseGrowth = 1.1;
+
+    /// <summary>The keyspace is nearly always in the middle of a command, while the other threads of its process run.</summary>
+    private static bool RunLongCommands(FaultScene scene, Host host)
+    {
+        if (host is not { HasData: true, HasSentinel: false, IsServing: true, Process: { } process })
+            return false;
+        var (downAfterMs, isOver) = (scene.World.Options.DownAfterMs, false);
+        scene.RepairAfter(scene.DrawDurationMs(), () => isOver = true);
+        Begin();
+        return true;
+
+        void Begin()
+        {
+            process.Threads.HoldKeyspace();
+            Advance(scene.Random.Between(downAfterMs / 2, 2 * downAfterMs));
+        }
+
+        void Advance(long leftMs) => process.Life.After(StepMs * 1000, () =>
+        {
+            if (leftMs > StepMs && !isOver)
+            {
+                Advance(leftMs - StepMs);
+                return;
+            }
+
+            process.Threads.ReleaseKeyspace();
+            if (!isOver)
+                process.Life.After(scene.Random.Between(5_000, 50_000), Begin);
+        });
+    }
+
+    /// <summary>A process waits for a processor again and again, a little longer each time, until the waits exceed down-after.</summary>
+    private static bool Overload(FaultScene scene, Host host)
+    {
+        if (host.Process is not { Life: var life })
+            return false;
+        var (downAfterMs, endMs) = (scene.World.Options.DownAfterMs, scene.World.Queue.NowMs + scene.DrawDurationMs());
+        Starve(0.4 * downAfterMs);
+        return true;
+
+        void Starve(double longestMs)
+        {
+            if (life.IsOver || scene.World.Queue.NowMs >= endMs || longestMs > 1.7 * downAfterMs)
+                return;
+            var pauseMs = Pause(scene, life, longestMs);
+            scene.Later(pauseMs + scene.Random.Between(200, 500), () => Starve(longestMs * PauseGrowth));
+        }
+    }
+
+    private static long Pause(FaultScene scene, Life life, double longestMs)
+    {
+        var pauseMs = scene.Random.Between((long)(0.9 * longestMs), (long)longestMs);
+        life.Pause();
+        scene.RepairAfter(pauseMs, () => life.Resume(scene.Random));
+        return pauseMs;
+    }
+
+    /// <summary>The sentinels' disks take seconds for an fsync, all at once, as on shared storage.</summary>
+    private static bool StallFsyncs(FaultScene scene)
+    {
+        var (sentinels, stallMs) = (scene.World.SentinelHosts.ToList(), scene.Random.Pick(1_500, 3_000));
+        sentinels.ForEach(sentinel => sentinel.Hardware.BlockingSyncMs = stallMs);
+        scene.RepairAfter(scene.DrawDurationMs(), () => sentinels.ForEach(sentinel => sentinel.Hardware.BlockingSyncMs = 0));
+        return true;
+    }
+}
