@@ -15,6 +15,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private readonly Queue<Held> _held = new();
 
+    /// <summary>Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.</summary>
+    private readonly Queue<Held> _heldForFile = new();
+
     /// <summary>The stream to the file; null while there is none, or while nobody relies on it.</summary>
     public AofStream? Stream { get; private set; }
 
@@ -30,15 +33,15 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     public long Place => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
     /// <summary>Whether nobody waits.</summary>
-    public bool IsEmpty => _held.Count == 0;
+    public bool IsEmpty => _held.Count == 0 && _heldForFile.Count == 0;
 
     private long Now => clock.MonotonicMs;
 
     /// <summary>Replies wait for this stream from now on. Those that waited for the previous one stop waiting for it.</summary>
     public void Use(AofStream? stream)
     {
-        for (var count = _held.Count; count > 0; count--)
-            _held.Enqueue(_held.Dequeue() with { InFile = 0 });
+        StopWaitingForFile(_held);
+        StopWaitingForFile(_heldForFile);
         Stream = stream;
         Look();
     }
@@ -57,7 +60,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
         if (!waitsForFile && !waitsForOthers)
             return false;
-        _held.Enqueue(new Held(
+        (waitsForOthers ? _held : _heldForFile).Enqueue(new Held(
             connection,
             waitsForFile ? Stream!.EndOffset : 0,
             waitsForOthers ? Quorum!.Offset : 0,
@@ -75,12 +78,37 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The file or other data nodes have made progress, the file has failed, or time has passed.</summary>
     public void Look()
     {
-        if (_held.Count == 0)
-            return;
+        if (_heldForFile.Count > 0)
+            Release(_heldForFile, elsewhere: long.MaxValue);
+        if (_held.Count > 0)
+            Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
+    }
+
+    /// <summary>This node is a master no longer: clients that wait for a majority learn that the outcome is unknown.</summary>
+    public void GiveUpQuorum()
+    {
+        // What a majority has by now is known.
+        Look();
+
+        // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
+        while (_held.TryDequeue(out var held))
+        {
+            held.Connection.FailHeldUnknown(endsAnyway: true);
+            held.Connection.ReleaseHeld();
+        }
+    }
+
+    private static void StopWaitingForFile(Queue<Held> queue)
+    {
+        for (var count = queue.Count; count > 0; count--)
+            queue.Enqueue(queue.Dequeue() with { InFile = 0 });
+    }
+
+    private void Release(Queue<Held> queue, long elsewhere)
+    {
         var error = Stream?.Writer.Error;
         var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
-        var elsewhere = Quorum?.AnswerableOffset ?? long.MaxValue;
-        while (_held.TryPeek(out var held))
+        while (queue.TryPeek(out var held))
         {
             if (held.InFile > inFile)
             {
@@ -97,32 +125,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
                 held.Connection.FailHeldUnknown(endsAnyway: false);
             }
 
-            _held.Dequeue();
+            queue.Dequeue();
             held.Connection.ReleaseHeld();
         }
-    }
-
-    /// <summary>This node is a master no longer: clients that wait for a majority learn that the outcome is unknown.</summary>
-    public void GiveUpQuorum()
-    {
-        // What a majority has by now is known.
-        Look();
-
-        // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
-        var forFileOnly = new List<Held>();
-        while (_held.TryDequeue(out var held))
-        {
-            if (held.Elsewhere == 0)
-            {
-                forFileOnly.Add(held);
-                continue;
-            }
-
-            held.Connection.FailHeldUnknown(endsAnyway: true);
-            held.Connection.ReleaseHeld();
-        }
-
-        forFileOnly.ForEach(_held.Enqueue);
     }
 
     private bool WaitsForFile(bool isAfterWrite)

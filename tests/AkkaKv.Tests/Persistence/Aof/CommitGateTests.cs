@@ -100,6 +100,19 @@ public sealed class CommitGateTests
     }
 
     [Fact]
+    public void A_handshake_that_waits_for_the_file_does_not_wait_behind_a_reply_that_needs_a_majority()
+    {
+        Append(Open(FsyncPolicy.Always));
+        _quorum.AnswerableOffset = -1;
+        Assert.True(Holds("client"));
+        Assert.True(Holds("replica", isAfterWrite: false, isAboutData: false));
+
+        _machine.Drain(Writer);
+
+        Assert.Equal(["replica released"], Look());
+    }
+
+    [Fact]
     public void A_leader_does_not_wait_for_its_own_file_when_a_majority_has_the_write()
     {
         Append(Open(FsyncPolicy.Always));
