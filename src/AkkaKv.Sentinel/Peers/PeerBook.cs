@@ -94,9 +94,13 @@ internal sealed class PeerBook(
         if (!monitor.Instances.Any(instance => instance.Address == recalled.Master))
             return;
         monitor.ConfigEpoch = recalled.ConfigEpoch;
-        monitor.Persist();
         if (recalled.Master == monitor.Master.Address)
+        {
+            monitor.Persist();
             return;
+        }
+
+        // The switch saves the epoch together with its master. Saved alone, it would name the former master after a crash.
         schedule.Reset();
         monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, recalled.Master);
         configuration.SwitchTo(recalled.Master);

@@ -25,7 +25,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             Apply(monitor.Master, InfoReport.From(status), monitor.Now);
             return;
         }
-        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status))
+        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || HasMissedFailover(status))
             MeetReplica(status.Address);
         if (monitor.FindReplica(status.Address) is not { } replica)
             return;
@@ -34,8 +34,17 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
     }
 
     /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
-    private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 }
-        && status.Quorum is { Epoch: > 0 } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
+    private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
+
+    /// <summary>
+    /// A replica that was not known at the time of a failover still tries to reach a former master, and nobody would tell it of the new one. It belongs here if its quorum
+    /// includes the master, or if it follows a node that is watched here.
+    /// </summary>
+    private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
+        && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
+
+    private bool SharesQuorumWithMaster(NodeStatus status) =>
+        status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
     /// <summary>A node that works is as good as one that answers, until it has been at one thing for so long that it must be stuck.</summary>
     public void OnAtWork(NodeAtWork atWork)
