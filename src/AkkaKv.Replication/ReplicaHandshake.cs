@@ -73,6 +73,12 @@ public sealed class ReplicaHandshake
             ? epoch
             : 0;
 
+    /// <summary>The error for a replica of another shard than the master's, which would lose its data; null if it may follow.</summary>
+    /// <param name="masterShard">The master's shard. Empty: it waits for one, as after the loss of its disk. Null: its cluster has no shards.</param>
+    public string? ShardRefusal(string? masterShard) => masterShard is null || ShardName.Length == 0 || ShardName == masterShard
+        ? null
+        : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
+
     /// <summary>What the replica gets from a master whose data have this mark, if its place in the history allows <paramref name="byHistory"/>.</summary>
     public SyncDecision Decide(SyncDecision byHistory, string ownHashSeedMark) =>
         byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? SyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;

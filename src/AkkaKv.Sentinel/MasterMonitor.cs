@@ -233,6 +233,10 @@ public sealed class MasterMonitor
                 if (!dismissed.IsElsewhere)
                     State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
                 break;
+            case MasterPlaceHeard place:
+                if (place.Address == State.Master.Address)
+                    State.Master.IsElsewhere = place.IsElsewhere;
+                break;
             case LossAccepted:
                 foreach (var line in LossPlan.Describe(State))
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));

@@ -270,7 +270,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     private Placement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view)
     {
         var names = _names.Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
-        if (NodePlacement.Plan(incomplete, [.. spares.Where(spare => ShardThatCountsOn(spare, view) is null)], nodesPerShard, names) is not { } placement)
+        if (NodePlacement.Plan(incomplete, [.. spares.Where(spare => ShardThatCountsOn(spare, view) is null && !IsNamedAsMaster(spare, view))], nodesPerShard, names) is not { } placement)
             return null;
         if (placement.Newcomers.Count < placement.Nodes.Count)
             return placement with { Nodes = Around(placement) };
@@ -282,6 +282,9 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
     private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
+
+    /// <summary>A master that has lost its disk goes to no other shard before it is replaced: its shard's clients and replicas are still sent to its address.</summary>
+    private bool IsNamedAsMaster(ShardNode spare, ClusterView view) => view.Shards.Any(shard => shard.Master.Id == spare.Id && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
 
     /// <summary>Whom a newcomer is to know: the master, and no more of the others than make a shard, first those that count.</summary>
     private List<ShardNode> Around(Placement placement)

@@ -87,10 +87,9 @@ internal sealed class AttachedReplicas
     {
         var handshake = Handshake(session);
 
-        // Whoever made it follow this node was mistaken, and it would lose what it has.
-        if (_context.Engine.Cluster is { ShardName: { Length: > 0 } own } && handshake.ShardName.Length > 0 && handshake.ShardName != own)
+        if (handshake.ShardRefusal(_context.Engine.Cluster?.ShardName) is { } mismatch)
         {
-            session.Reply.Error($"ERR This node belongs to {own}, and the replica to {handshake.ShardName}");
+            session.Reply.Error(mismatch);
             return;
         }
 

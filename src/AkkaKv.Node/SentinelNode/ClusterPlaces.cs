@@ -32,7 +32,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
         if (announcement.Roles.Contains(RoleNames.Data))
         {
             var node = new ShardNode(announcement.Host, announcement.Port);
-            masters.Settle(new HostPort(announcement.Host, announcement.Port), announcement.MasterName);
+            masters.Settle(new HostPort(announcement.Host, announcement.Port), announcement.MasterName, slots.View.Map);
             _nodes[node] = address;
             Places.Hear(node, announcement.MasterName, now);
         }

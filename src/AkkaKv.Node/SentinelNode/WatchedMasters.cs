@@ -1,6 +1,7 @@
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
@@ -18,6 +19,7 @@ internal interface IMonitorHost
 internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peers, SentinelStateJournal journal, IMonitorHost host, Machine machine)
 {
     private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _withoutMaster = new(StringComparer.Ordinal);
 
     /// <summary>The masters, ordered by name.</summary>
     public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
@@ -98,15 +100,27 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
             TellAll(news);
     }
 
-    /// <summary>A data node belongs to this shard, so it is not a replica in any other.</summary>
+    /// <summary>A data node belongs to this shard, so it is neither a replica nor the master in any other.</summary>
     /// <param name="node">The node.</param>
     /// <param name="masterName">Its shard; empty: it has none.</param>
-    public void Settle(HostPort node, string masterName)
+    /// <param name="map">The slot map, if one is known. A shard without slots needs no other master: it is about to be forgotten.</param>
+    public void Settle(HostPort node, string masterName, SlotMap? map)
     {
         foreach (var (name, entry) in _entries)
         {
             if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
                 entry.Monitor.Post(new ReplicaDismissed(node, IsElsewhere: true));
+            if (entry.Summary.NodeAddress != node)
+                continue;
+            if (name != masterName && map?.RangesOf(name) is { Count: > 0 })
+            {
+                _withoutMaster.Add(name);
+                entry.Monitor.Post(new MasterPlaceHeard(node, IsElsewhere: true));
+            }
+            else if (_withoutMaster.Remove(name))
+            {
+                entry.Monitor.Post(new MasterPlaceHeard(node, IsElsewhere: false));
+            }
         }
     }
 

@@ -1,7 +1,8 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Decides that the master of a shard with a quorum counts as down although it answers PING: it cannot serve and the other data nodes could, or it must not lead after an accepted loss.
+/// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other data nodes could,
+/// or it must not lead after an accepted loss.
 /// </summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, each further attempt waits much longer than the one before.
@@ -36,7 +37,7 @@ internal sealed class UnfitMaster(MonitorState monitor)
 
         var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? LastingObstacle(master) : null;
-        var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null);
+        var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null) ?? (master.IsElsewhere ? Departure() : null);
         if (reason is not null && !master.IsDeposed)
             monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
         _hasTried |= obstacle is not null;
@@ -44,6 +45,9 @@ internal sealed class UnfitMaster(MonitorState monitor)
         master.IsDeposed = reason is not null;
         return master.IsDeposed;
     }
+
+    private string Departure() => "it does not belong to this shard any more, and has probably lost its disk. "
+        + $"If no node has the shard's data, send each sentinel SENTINEL REMOVE {monitor.Settings.Name} to let empty nodes take its slots";
 
     private string? Rivalry() => LossPlan.FindRival(monitor) is not { } rival ? null
         : rival.Quorum!.IsLoading ? $"{rival.Address} is still loading its files, and may have more data"

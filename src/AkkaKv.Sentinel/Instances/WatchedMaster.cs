@@ -33,6 +33,9 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>Its last INFO said that it refuses writes for want of a lease.</summary>
     public bool HasLostLease { get; set; }
 
+    /// <summary>The node at its address says that it does not belong to this shard.</summary>
+    public bool IsElsewhere { get; set; }
+
     /// <summary>It answers, but counts as down (<see cref="UnfitMaster"/>).</summary>
     public bool IsDeposed { get; set; }
 

@@ -84,6 +84,11 @@ public sealed record LossAccepted : SentinelInput
 /// <param name="IsElsewhere">It has said so itself, and may be alive.</param>
 public sealed record ReplicaDismissed(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
+/// <summary>The node at the master's address says which shard it belongs to.</summary>
+/// <param name="Address">The node.</param>
+/// <param name="IsElsewhere">It belongs to another shard or to none, as after the loss of its disk.</param>
+public sealed record MasterPlaceHeard(HostPort Address, bool IsElsewhere) : SentinelInput;
+
 /// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
 public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 

@@ -56,6 +56,16 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
+    public void A_wiped_master_without_a_quorum_founds_no_other_shard_while_it_is_named_as_the_master()
+    {
+        Start(inShard: Nodes[1..3], spares: [Nodes[0], .. Nodes[3..5]]);
+
+        Run(ViewOf(Nodes[..3]), 10_000);
+
+        Assert.Equal(3, _shards.Values.Count(shard => shard == ""));
+    }
+
+    [Fact]
     public void Members_do_not_begin_anew_when_all_have_lost_their_disks()
     {
         Start(inShard: Nodes[..1], spares: []);

@@ -1,0 +1,44 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Tests.Sentinel.World;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>A master without a quorum has lost its disk, and answers at its address while it waits for a shard.</summary>
+public sealed class MasterWithoutShardTests
+{
+    private readonly SentinelWorld _world = new();
+    private readonly FakeInstance _master;
+
+    public MasterWithoutShardTests()
+    {
+        _master = _world.AddInstance(7001, masterPort: 0);
+        _world.AddInstance(7002, masterPort: 7001);
+        foreach (var id in (string[])["s1", "s2", "s3"])
+            _world.AddSentinel(id, new MasterSettings { Name = "shard1", Address = _master.Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
+        _world.Run(3_000);
+    }
+
+    private MasterMonitor Monitor => _world.Sentinel("s1").Monitor!;
+
+    [Fact]
+    public void It_is_replaced_although_it_answers()
+    {
+        foreach (var sentinel in _world.Sentinels)
+            sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+        _world.Run(5_000);
+
+        Assert.Equal((7002, 1L), (Monitor.CurrentAddress.Port, Monitor.ConfigEpoch));
+    }
+
+    [Fact]
+    public void It_counts_as_up_again_when_it_has_returned_to_its_shard()
+    {
+        _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+        _world.Run(100);
+        Assert.Equal("sdown", _world.Sentinel("s1").Summary!.Status);
+
+        _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: false));
+        _world.Run(100);
+        Assert.Equal("ok", _world.Sentinel("s1").Summary!.Status);
+    }
+}
