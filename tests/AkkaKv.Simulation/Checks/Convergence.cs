@@ -67,7 +67,7 @@ internal sealed class Convergence(ClusterWorld world)
         {
             if (world.Monitoring.InfoOf(node) is not { } info)
                 return $"{node.Name} does not answer";
-            if (world.Options.Layout == Layout.FoundShards && info is { IsMaster: true, Quorum: null })
+            if (world.Monitoring.IsSpare(node))
                 spares++;
             else if (!info.IsAtWork || info["quorum_problem"] != "" || (info.Quorum is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name)))
                 return $"{node.Name} is not at work: {info}";

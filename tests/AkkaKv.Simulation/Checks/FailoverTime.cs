@@ -25,8 +25,11 @@ internal static class FailoverTime
 
         // It is missed after down-after, and its lease is no longer than that.
         var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
-        if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any(), limitMs))
+        if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any() || IsDissolved(world, others), limitMs))
             throw new InvariantViolation("replacement", $"{master.Name} has no successor {limitMs} ms after its death");
         master.Release();
     }
+
+    /// <summary>The sentinels free the nodes of a shard that has had no slots for a while, which can happen before the monitoring has seen the successor.</summary>
+    private static bool IsDissolved(ClusterWorld world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

@@ -13,6 +13,7 @@ internal sealed class LossBudget
     private readonly ClusterWorld _world;
     private readonly Dictionary<Host, long> _suspectUntilMs = [];
     private readonly Dictionary<Host, IReadOnlyList<string>> _members = [];
+    private readonly HashSet<Host> _admitted = [];
     private Host? _forgetfulSentinel;
     private bool _isReckless;
 
@@ -72,7 +73,11 @@ internal sealed class LossBudget
         _suspectUntilMs.Clear();
     }
 
-    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node);
+    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node);
+
+    /// <summary>Whether another node of a declared shard has never been admitted to the quorum. It counts no more than one that has lost its files.</summary>
+    private bool AwaitsMember(Host node) =>
+        _world.Options.Layout == Layout.DeclaredShards && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
 
     /// <summary>Whether a node's quorum still counts on another that was removed, or that has lost its files and waits for its place.</summary>
     private bool LacksMember(Host node) =>
@@ -97,6 +102,8 @@ internal sealed class LossBudget
     private void OnHeard(Host node, NodeInfo info)
     {
         _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
+        if (info.Quorum is { IsWhole: true })
+            _admitted.Add(node);
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
             _suspectUntilMs.Remove(node);
     }

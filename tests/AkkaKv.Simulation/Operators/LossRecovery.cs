@@ -47,7 +47,20 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
             {
                 if (!world.Monitoring.Masters.Any(host => host.Address == master[3].Text))
                     world.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
+                if (world.Options.Layout == Layout.FoundShards && HasNoShard(master[3].Text))
+                    RemoveIfEmpty(sentinel, master[1].Text);
             }
         });
     }
+
+    private bool HasNoShard(string address) => world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
+
+    /// <summary>If no node of a shard is left that has its files, empty nodes take its slots only after it was removed at each sentinel.</summary>
+    private void RemoveIfEmpty(Host sentinel, string shard) => world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>
+    {
+        if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))
+            return;
+        foreach (var each in world.SentinelHosts)
+            world.Cli.Order(each, Topology.SentinelPort, ["SENTINEL", "REMOVE", shard]);
+    });
 }

@@ -47,6 +47,9 @@ internal sealed class Monitoring(ClusterWorld world)
     /// <summary>The last answer; null if the last question got none, or the process has ended since.</summary>
     public NodeInfo? InfoOf(Host host) => _infos.GetValueOrDefault(host);
 
+    /// <summary>Whether a data node waits for the sentinels to give it a shard. Such a node calls itself a master, and needs no lease.</summary>
+    public bool IsSpare(Host node) => world.Options.Layout == Layout.FoundShards && InfoOf(node) is { IsMaster: true } info && info["write_lease"] == "";
+
     /// <summary>The data nodes that replicate the same data as this one, as far as is known; itself included.</summary>
     public List<Host> ShardOf(Host node)
     {
