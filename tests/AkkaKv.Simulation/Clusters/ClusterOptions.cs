@@ -86,7 +86,7 @@ internal sealed record ClusterOptions
         $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",
         $"persistence.appendfsync={AppendFsync ?? "everysec"}",
         $"keyspace.max-memory={MaxMemoryBytes}",
-        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-lru", EvictionPolicy.AllKeysLru => "allkeys-lru", _ => "noeviction" }}",
+        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-lru", EvictionPolicy.AllKeysLru => "allkeys-lru", EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",
         .. DataTuning,
     ];
 
@@ -111,7 +111,7 @@ internal sealed record ClusterOptions
             AppendFsync = random.Pick("always", "always", "everysec", "everysec", "no", null),
             DownAfterMs = random.Pick(500, 1_000, 1_000, 2_000),
             MaxMemoryBytes = isCache ? random.Pick(2, 3, 5) << 20 : 0,
-            Eviction = isCache ? random.Pick(EvictionPolicy.VolatileLru, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru) : EvictionPolicy.NoEviction,
+            Eviction = isCache ? random.Pick(EvictionPolicy.VolatileLru, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru, EvictionPolicy.AllKeysRandom) : EvictionPolicy.NoEviction,
             DataTuning = DrawDataTuning(random),
             SentinelTuning = DrawSentinelTuning(random),
             ClockDriftMax = random.Pick(0, 0.01, 0.05),

@@ -1,6 +1,7 @@
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Moves;
 using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Clusters;
@@ -86,6 +87,9 @@ internal sealed class ClusterRun
         _world.Start();
         Expect(_convergence.Await(StartMaxMs), "start");
         _world.Workload.Start();
+        HandoverChecker.Watch(_world);
+        MetadataChecker.Start(_world);
+        NewNodeChecker.Start(_world);
         _world.Run(_world.Random.Between(500, 3_000));
         if (_harmless is not null)
         {
@@ -120,6 +124,7 @@ internal sealed class ClusterRun
         _world.Run(_world.Random.Between(5_000, 20_000));
         _faults.Heal();
         Recover();
+        _world.MoveChecker.AwaitEnd();
         if (backup is null)
             return;
         backup.Restore();

@@ -2,6 +2,7 @@ using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Moves;
 using AkkaKv.Simulation.Operators;
 using AkkaKv.Simulation.Workloads;
 
@@ -29,6 +30,8 @@ internal sealed class ClusterWorld : IDisposable
         Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
         Cli = new Cli(new ClientNetwork(Fabric, OperatorHost), Queue, Trace);
         Monitoring = new Monitoring(this);
+        Moves = new MoveWatch(this);
+        MoveChecker = new MoveChecker(this);
         var target = new WorkloadTarget
         {
             Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, Topology.RouterPort))],
@@ -73,6 +76,10 @@ internal sealed class ClusterWorld : IDisposable
     public Cli Cli { get; }
 
     public Monitoring Monitoring { get; }
+
+    public MoveWatch Moves { get; }
+
+    public MoveChecker MoveChecker { get; }
 
     public Workload Workload { get; }
 

@@ -12,4 +12,7 @@ internal sealed record Fault(string Name, Func<FaultScene, Host, bool> Happen)
 
     /// <summary>Worlds that it fits draw it with at least this probability.</summary>
     public double ChanceMin { get; init; }
+
+    /// <summary>It happens once at the beginning of each round and acts until the world is healed, instead of being drawn for a burst.</summary>
+    public bool LastsAllRound { get; init; }
 }

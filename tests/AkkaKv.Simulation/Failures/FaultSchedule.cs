@@ -54,6 +54,8 @@ internal sealed class FaultSchedule
     public void Begin()
     {
         _isOn = true;
+        foreach (var kind in _kinds.Where(kind => kind.LastsAllRound && kind.Happen(_scene, PickFocus())))
+            _world.Count(kind.Name);
         PlanBurst(++_round);
     }
 
@@ -109,7 +111,7 @@ internal sealed class FaultSchedule
 
     private void Strike(Host host)
     {
-        if (!_isOn || _scene.Pick(_kinds) is not { } kind)
+        if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)
             return;
 
         // Many faults apply to one role only, and a world has too little time to waste a strike.

@@ -20,6 +20,8 @@ internal sealed class ClientNetwork(Fabric fabric, string ownHost) : IClientNetw
         private TcpEnd? _end;
         private bool _isClosed;
 
+        public bool IsReset => _end is { IsReset: true };
+
         public void Send(ReadOnlySpan<byte> bytes)
         {
             if (_end is null)

@@ -34,6 +34,9 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
     /// <summary>The owner of an end has given it bytes to send. Checkers listen to it, as tcpdump would.</summary>
     public event Action<TcpEnd, ReadOnlySpan<byte>>? Sent;
 
+    /// <summary>A connection was made; this is its client's end.</summary>
+    public event Action<TcpEnd>? Opened;
+
     public EventQueue Queue => queue;
 
     public SimulationRandom Random => random;
@@ -125,6 +128,7 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
                 var (client, server) = TcpEnd.CreatePair(this, from, 30_000 + (_connections++ % 30_000), to, port);
                 _ends.Add(client);
                 _ends.Add(server);
+                Opened?.Invoke(client);
                 accepted(server);
                 queue.After(backUs, () => done(client, false));
             }

@@ -39,6 +39,9 @@ internal sealed class TcpEnd
     /// <summary>Set by a sender that has found no <see cref="Room"/>.</summary>
     public bool WaitsForRoom { get; set; }
 
+    /// <summary>How much longer than the weather says this end's bytes travel.</summary>
+    public long ExtraDelayUs { get; set; }
+
     public static (TcpEnd Client, TcpEnd Server) CreatePair(Fabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
     {
         var (client, server) = (new TcpEnd(fabric, clientHost, clientPort, serverPort), new TcpEnd(fabric, serverHost, serverPort, serverPort));
@@ -131,7 +134,7 @@ internal sealed class TcpEnd
 
     private void Enqueue(byte[] bytes)
     {
-        _lastArrivalUs = Math.Max(_lastArrivalUs, _fabric.Queue.NowUs + _fabric.DrawDelayUs());
+        _lastArrivalUs = Math.Max(_lastArrivalUs, _fabric.Queue.NowUs + _fabric.DrawDelayUs() + ExtraDelayUs);
         _sent.Enqueue((bytes, _lastArrivalUs));
         _sentBytes += bytes.Length;
         if (!_isTransmitting)

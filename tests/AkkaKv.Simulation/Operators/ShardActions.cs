@@ -1,6 +1,6 @@
-using System.Globalization;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -9,9 +9,9 @@ internal static class ShardActions
 {
     public static readonly Fault[] All =
     [
-        new("move-slots", MoveSlots) { Fits = options => options.HasShards, ChanceMin = 0.8 },
-        new("move-slots-again", MoveSlots) { Fits = options => options.HasShards, ChanceMin = 0.5 },
-        new("cancel-moves", (scene, host) => Send(scene, host, "CLUSTER", "CANCELSLOTMIGRATIONS")) { Fits = options => options.HasShards },
+        .. MoveOrders.All,
+        .. MoveFaults.All,
+        .. MoveObstacles.All,
         new("drain", Drain) { Fits = options => options.HasShards },
         new("grow", (scene, _) => Grow(scene)) { Fits = options => options.HasShards, ChanceMin = 0.3 },
         new("shrink", Shrink) { Fits = options => options.Layout == Layout.FoundShards, ChanceMin = 0.4 },
@@ -22,26 +22,6 @@ internal static class ShardActions
         if (host.HasData)
             scene.World.Cli.Order(host, command);
         return host.HasData;
-    }
-
-    /// <summary>The order goes to whichever node lists itself as a master with slots, so also to one that has been replaced.</summary>
-    private static bool MoveSlots(FaultScene scene, Host host)
-    {
-        var monitoring = scene.World.Monitoring;
-        if ((monitoring.InfoOf(host) is { IsMaster: true } ? host : scene.Pick(monitoring.Masters)) is not { } source)
-            return false;
-        scene.World.Cli.Ask(source, Topology.DataPort, ["CLUSTER", "NODES"], reply =>
-        {
-            var masters = (reply is { IsError: false } ? reply.Text : "").Split('\n').Select(line => line.Trim().Split(' ')).Where(words => words.Length > 2 && words[2].Contains("master")).ToList();
-            var ranges = masters.Find(words => words[2].Contains("myself"))?.Skip(8).Where(range => char.IsDigit(range[0])) ?? [];
-            if (scene.Pick(ranges) is not { } range || scene.Pick(masters.Where(words => !words[2].Contains("myself"))) is not { } target)
-                return;
-            var bounds = range.Split('-').Select(number => int.Parse(number, CultureInfo.InvariantCulture)).ToList();
-            var length = Math.Max(1, (bounds[^1] - bounds[0] + 1) / scene.Random.Pick(1, 1, 2, 4));
-            var first = scene.Random.Chance(0.5) ? bounds[0] : bounds[^1] - length + 1;
-            scene.World.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{first}", $"{first + length - 1}", "NODE", target[0]]);
-        });
-        return true;
     }
 
     private static bool Drain(FaultScene scene, Host host)

@@ -20,7 +20,7 @@ internal sealed class Client
     private readonly string _name;
     private readonly bool _isDirect;
     private readonly long _timeoutMs;
-    private ClientLink? _link;
+    private (string Host, int Port)? _movedTo;
 
     public Client(WorkloadContext context, SimulationRandom random, string role, bool needsRouter = false)
     {
@@ -29,8 +29,11 @@ internal sealed class Client
         _timeoutMs = random.Between(context.Options.TimeoutMaxMs / 5, context.Options.TimeoutMaxMs);
     }
 
+    /// <summary>The link of the last request; null: the client has left it.</summary>
+    public ClientLink? Link { get; private set; }
+
     /// <summary>Whether the next request uses the connection of the last one.</summary>
-    public bool IsConnected => _link is { IsOpen: true };
+    public bool IsConnected => Link is { IsOpen: true };
 
     /// <summary>How long the server may block a request, on top of the timeout.</summary>
     public long BlockMs { get; init; }
@@ -42,8 +45,8 @@ internal sealed class Client
 
     public void Disconnect()
     {
-        _link?.Close();
-        _link = null;
+        Link?.Close();
+        Link = null;
     }
 
     /// <summary>Gives the connection to use; null: no master was found.</summary>
@@ -51,21 +54,25 @@ internal sealed class Client
     {
         if (IsConnected)
         {
-            then(_link);
+            then(Link);
             return;
         }
         var addresses = _isDirect && _context.Target.DataNodes() is { Count: > 0 } nodes ? nodes : _context.Target.Routers;
-        var link = _link = _context.NewLink(addresses[(int)_random.Between(0, addresses.Count - 1)]);
-        if (!_isDirect || _context.Target.HasShards)
+        var link = Link = _context.NewLink(_movedTo ?? addresses[(int)_random.Between(0, addresses.Count - 1)]);
+        _movedTo = null;
+
+        // Without shards a replica answers reads, which may be stale. Clients of sentinels ask for the role, too.
+        var (asksForRole, database) = (_isDirect && !_context.Target.HasShards, _context.Options.Database);
+        string[][] greeting = [.. asksForRole ? [["ROLE"]] : (string[][])[], .. database != 0 ? [["SELECT", $"{database}"]] : (string[][])[]];
+        if (greeting.Length == 0)
         {
             then(link);
             return;
         }
 
-        // Without shards a replica answers reads, which may be stale. Clients of sentinels ask for the role, too.
-        link.Call(["ROLE"], Math.Min(_timeoutMs, 1000), role =>
+        link.Send(greeting, Math.Min(_timeoutMs, 1000), (replies, _) =>
         {
-            if (role is not { Items: [{ Text: "master" }, ..] })
+            if (replies[^1] is not { IsError: false } || (asksForRole && replies[0] is not { Items: [{ Text: "master" }, ..] }))
                 Disconnect();
             if (IsConnected || attempts > 1)
                 Connect(attempts - 1, then);
@@ -89,7 +96,7 @@ internal sealed class Client
             var answers = Judge(requests, replies, wasSent, link.ToString(), sentMs);
             var isMoved = _isDirect && FollowErrors(replies);
             if (isMoved && redirects > 0 && answers.All(answer => answer is { Outcome: Outcome.Refused, Request.FollowsWatch: false }))
-                Send(_link, requests, redirects - 1, done);
+                Connect(MasterSearchMax, next => Send(next, requests, redirects - 1, done));
             else
                 done(answers);
         });
@@ -118,7 +125,7 @@ internal sealed class Client
             var address = moved.Text.Split(' ')[2];
             var colon = address.LastIndexOf(':');
             Disconnect();
-            _link = _context.NewLink((address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture)));
+            _movedTo = (address[..colon], int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture));
             return true;
         }
         if (replies.Any(reply => ReasonsToLeave.Any(reason => Replies.IsError(reply, reason))))

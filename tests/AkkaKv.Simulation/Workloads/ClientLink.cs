@@ -17,6 +17,11 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
 
     public bool IsOpen => _socket is not null;
 
+    public (string Host, int Port) Address => (host, port);
+
+    /// <summary>Whether the server has ended the last connection in an orderly way.</summary>
+    public bool WasClosedByServer { get; private set; }
+
     /// <summary>Sends one command. <paramref name="done"/> is called once, and never from inside this call; null: no answer.</summary>
     public void Call(string[] command, long timeoutMs, Action<RespValue?> done) => Send([command], timeoutMs, (replies, _) => done(replies[0]));
 
@@ -28,7 +33,7 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
             RequestWriter.Write(bytes, command);
         var pipeline = new Pipeline(new RespValue?[commands.Count], done);
         _waiting.Enqueue(pipeline);
-        _socket ??= network.Connect(host, port, Receive, End);
+        _socket ??= network.Connect(host, port, Receive, OnClosed);
         _socket.Send(bytes.WrittenSpan);
         queue.AfterMs(timeoutMs, () =>
         {
@@ -41,10 +46,17 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
     public void Close()
     {
         _socket?.Close();
+        WasClosedByServer = false;
         End(wasConnected: true);
     }
 
     public override string ToString() => $"{host}:{port}";
+
+    private void OnClosed(bool wasConnected)
+    {
+        WasClosedByServer = wasConnected && _socket is { IsReset: false };
+        End(wasConnected);
+    }
 
     private void End(bool wasConnected)
     {

@@ -14,6 +14,9 @@ internal interface IClientNetwork
 /// <summary>A client's connection.</summary>
 internal interface IClientSocket
 {
+    /// <summary>Whether the connection was broken, and not closed by the server.</summary>
+    bool IsReset { get; }
+
     void Send(ReadOnlySpan<byte> bytes);
 
     /// <summary>No callback follows. What was sent may still arrive at the server, much later.</summary>

@@ -51,6 +51,10 @@ internal static class Replies
     {
         if (reply is null || IsError(reply, "UNKNOWNOUTCOME ") || IsError(reply, "MISCONF The command was executed"))
             return Outcome.Unknown;
+
+        // Each script of the workloads uses one slot, so it is its first command that fails.
+        if (IsError(reply, "ERR Script attempted to access a non local key") || IsError(reply, "ERR Script attempted to access an undeclared key"))
+            return Outcome.Refused;
         if (!reply.IsError || !(Refusals.Any(prefix => IsError(reply, prefix)) || (isDirect && IsError(reply, "MOVED "))))
             return Outcome.Executed;
 

@@ -80,9 +80,13 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 new MultiKeyClient(_context, _reference, chance).Start(pauseMs);
                 break;
             case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
-                // Several sessions at a time, so that a slot move is likely to meet one.
-                for (var index = 0; index < 3; index++)
-                    new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry).Start(Math.Clamp(3 * pauseMs, 100, 500));
+                // Several sessions at a time, so that a slot move is likely to meet one. The last client's keys all expire.
+                for (var index = 0; index < 4; index++)
+                    new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));
+                break;
+            case WorkloadKind.RetriedTransactions:
+                for (var index = 0; index < 2; index++)
+                    new RetryingClient(_context, _reference, chance).Start(2 * pauseMs);
                 break;
             case WorkloadKind.Queue:
                 new JobQueue(_context, chance).Start(pauseMs);
@@ -124,6 +128,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         WorkloadKind.Streams => [DataShapes.Stream],
         WorkloadKind.Transactions => [DataShapes.Transactions],
         WorkloadKind.Scripts => [DataShapes.Scripts],
+        WorkloadKind.UndeclaredKeys => [DataShapes.UndeclaredKey],
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }

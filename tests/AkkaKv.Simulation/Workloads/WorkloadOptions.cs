@@ -29,6 +29,12 @@ internal enum WorkloadKind
     Queue,
     Lock,
     SharedCounter,
+
+    /// <summary>Transactions by a library that repeats them after a disconnect.</summary>
+    RetriedTransactions,
+
+    /// <summary>Scripts that do not declare their keys. They reach the right shard only by luck, or over the connection of an earlier request.</summary>
+    UndeclaredKeys,
 }
 
 /// <summary>Which clients a world has, and how busy they are.</summary>
@@ -48,6 +54,9 @@ internal sealed record WorkloadOptions
     /// <summary>The longest that a client waits for a reply; each draws its own timeout.</summary>
     public long TimeoutMaxMs { get; init; } = 8000;
 
+    /// <summary>The database that all clients select.</summary>
+    public int Database { get; init; }
+
     /// <summary>About how much <see cref="WorkloadKind.Cache"/> writes in a minute. To cause eviction, maxmemory must leave less room.</summary>
     public int CacheBytes { get; init; } = 3 << 20;
 
@@ -65,9 +74,10 @@ internal sealed record WorkloadOptions
             DirectShare = random.Pick(0, 0.3, 0.6),
             PipelineShare = random.Pick(0, 0.2, 0.5),
             TimeoutMaxMs = random.Pick(1500, 8000, 15_000),
+            Database = random.Pick(0, 0, 0, 1),
         };
     }
 
     public override string ToString() =>
-        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms";
+        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}";
 }

@@ -6,8 +6,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// <summary>Subscribes at a router to the keyspace events of keys that one command writes. It may miss events, but must see none that no client caused.</summary>
 internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom random)
 {
-    private const string ChannelPrefix = "__keyspace@0__:";
-
+    private readonly string _channelPrefix = $"__keyspace@{context.Options.Database}__:";
     private readonly Client _administrator = new(context, random, "events", needsRouter: true);
     private readonly Dictionary<string, string[]> _writes = [];
     private ClientLink? _link;
@@ -32,7 +31,7 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
         {
             var link = _link = context.NewLink(random.Pick([.. context.Target.Routers]));
             link.Pushed += Check;
-            link.Call(["PSUBSCRIBE", $"{ChannelPrefix}{WorkloadContext.KeyPrefix}*"], context.Options.TimeoutMaxMs, reply =>
+            link.Call(["PSUBSCRIBE", $"{_channelPrefix}{WorkloadContext.KeyPrefix}*"], context.Options.TimeoutMaxMs, reply =>
             {
                 if (reply is { IsError: true })
                     link.Close();
@@ -43,7 +42,7 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
 
     private void Check(RespValue message)
     {
-        if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }] || !_writes.TryGetValue(channel.Text[ChannelPrefix.Length..], out var write))
+        if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }] || !_writes.TryGetValue(channel.Text[_channelPrefix.Length..], out var write))
             return;
         var hasExpiry = write.Contains("PXAT");
 

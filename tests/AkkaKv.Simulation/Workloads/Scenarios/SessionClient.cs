@@ -10,6 +10,9 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
     private ExpiringSession? _session;
     private long _renewalsLeft;
 
+    /// <summary>False: each key is written once and left to expire, like that of a rate limiter.</summary>
+    public bool Renews { get; init; } = true;
+
     public void Start(long pauseMs) => context.Repeat(() => random.Between(pauseMs / 2, pauseMs * 3 / 2), next => Turn(pauseMs, next));
 
     private void Turn(long pauseMs, Action next)
@@ -45,7 +48,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
         context.Checked.Add(session);
         _client.Send(session.Create, answer =>
         {
-            if (session.Check(answer))
+            if (session.Check(answer) && Renews)
             {
                 (_session, _renewalsLeft) = (session, random.Pick(0, 0, 3, 20, 60));
                 _earlier.Add(session);

@@ -183,6 +183,8 @@ internal sealed class LoneServer : IClientNetwork, IDisposable
         private long _outboundUs;
         private bool _isClosed;
 
+        public bool IsReset => true;
+
         public void Send(ReadOnlySpan<byte> bytes)
         {
             var (reader, position) = (new ReplyReader(), 0);

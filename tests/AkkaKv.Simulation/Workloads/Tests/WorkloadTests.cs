@@ -80,7 +80,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         var random = new SimulationRandom(seed);
         var (keepsWrites, skewMs) = (random.Chance(0.6), random.Pick(0, 50, 2000));
         var eviction = random.Pick(EvictionPolicy.NoEviction, EvictionPolicy.NoEviction, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru);
-        using var world = new LoneWorld(seed, WorkloadOptions.Draw(random), ServerMistake.None, keepsWrites, eviction, skewMs, level);
+        using var world = new LoneWorld(seed, WorkloadOptions.Draw(random) with { Database = 0 }, ServerMistake.None, keepsWrites, eviction, skewMs, level);
         var server = world.Server;
         server.FaultRate = random.Pick(0, 0.002, 0.01);
         if (random.Chance(0.6))

@@ -1,0 +1,78 @@
+using System.Globalization;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>
+/// Without a quorum, slots are handed over only when a replica of the target has their keys, unless all are down. The checkers of keys cannot see a breach,
+/// because they allow any loss there.
+/// </summary>
+internal sealed class HandoverChecker
+{
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<WatchedMove, Progress> _moves = [];
+
+    private HandoverChecker(ClusterWorld world) => _world = world;
+
+    public static void Watch(ClusterWorld world)
+    {
+        if (!world.Options.HasQuorum)
+            world.Moves.Reported += new HandoverChecker(world).OnReported;
+    }
+
+    private static long OffsetOf(NodeInfo info) => long.Parse(info["master_repl_offset"], CultureInfo.InvariantCulture);
+
+    private void OnReported(WatchedMove move)
+    {
+        if (!_moves.TryGetValue(move, out var progress))
+            _moves[move] = progress = new Progress(move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
+        progress.IsExempt |= !move.HasTargetReplica || move.Target != progress.Target;
+        if (progress is not { IsExempt: false, Target: { } target })
+            return;
+        if (move.State == WatchedMove.Connecting)
+        {
+            // An offset is from before the copy if a later question finds the move still connecting.
+            if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
+                progress.OffsetBeforeCopy = read.Offset;
+            AskInfo(target, info => progress.LastRead = (OffsetOf(info), _world.Queue.NowMs));
+        }
+        else if (move is { State: WatchedMove.Succeeded, KeysSent: > 0 } && progress.OffsetBeforeCopy is { } offset)
+        {
+            CheckReplicas(move, progress, offset);
+        }
+    }
+
+    private void CheckReplicas(WatchedMove move, Progress progress, long offsetBeforeCopy)
+    {
+        var replicas = progress.Shard.Where(node => node.Host != progress.Target && node.Process is not null).ToList();
+        var behind = 0;
+        replicas.ForEach(replica => AskInfo(replica.Host, info =>
+        {
+            behind += OffsetOf(info) <= offsetBeforeCopy && info["master_sync_in_progress"] == "0" ? 1 : 0;
+            if (behind == replicas.Count && progress.Shard.TrueForAll(node => node.Host.Process == node.Process))
+                _world.Fail("moves", $"{move} has ended, but no replica of the target is past offset {offsetBeforeCopy}, which the target had before the copy");
+        }));
+    }
+
+    private void AskInfo(Host node, Action<NodeInfo> answered) => _world.Cli.Ask(node, Topology.DataPort, ["INFO", "replication"], reply =>
+    {
+        if (reply is { IsError: false })
+            answered(new NodeInfo(reply.Text, _world.Queue.NowMs));
+    });
+
+    private sealed class Progress(Host? target, List<(Host Host, HostProcess? Process)> shard)
+    {
+        public Host? Target => target;
+
+        /// <summary>The target's shard, with the processes that it had when the move began.</summary>
+        public List<(Host Host, HostProcess? Process)> Shard => shard;
+
+        /// <summary>The target has changed, or the source has taken all its replicas for down.</summary>
+        public bool IsExempt { get; set; }
+
+        public (long Offset, long AtMs)? LastRead { get; set; }
+
+        public long? OffsetBeforeCopy { get; set; }
+    }
+}

@@ -1,0 +1,78 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>
+/// A moved key keeps its encoding and its idle time. Replication keeps neither, so the reference engine cannot predict them: keys that nobody reads are looked at
+/// before and after each move instead.
+/// </summary>
+internal sealed class MetadataChecker
+{
+    /// <summary>Idle times are whole seconds, and the dates of two hosts differ.</summary>
+    private const long IdleToleranceSeconds = 2;
+
+    private const long TimeoutMs = 2_000;
+
+    private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(number => $"idle:{number}")];
+
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<WatchedMove, Before> _before = [];
+
+    private MetadataChecker(ClusterWorld world) => _world = world;
+
+    /// <summary>Writes the keys: hashes that have outgrown the compact encoding, and have shrunk again.</summary>
+    public static void Start(ClusterWorld world)
+    {
+        if (world.Options is not { HasShards: true, HasQuorum: true })
+            return;
+        var link = world.Cli.Connect(world.Hosts.First(host => host.HasRouter), Topology.RouterPort);
+        link.Send([.. Keys.SelectMany(key => new string[][] { ["HSET", key, "field", new string('x', 100)], ["HSET", key, "field", "short"] })], TimeoutMs, (_, _) => link.Close());
+        world.Moves.Entered += new MetadataChecker(world).OnEntered;
+    }
+
+    private void OnEntered(WatchedMove move)
+    {
+        if (move.State == WatchedMove.Succeeded && _before.TryGetValue(move, out var before))
+        {
+            Look(before.Target, before.Key, after => Compare(move, before, after));
+        }
+        else if (move is { State: WatchedMove.Following, Target: { } target } && Array.Find(Keys, key => move.Has(KeySlot.Of(Encoding.ASCII.GetBytes(key)))) is { } key)
+        {
+            Look(target, key, atTarget => Look(move.Source, key, atSource =>
+            {
+                // The source still serves the key, so the target was looked at before the handover.
+                if (atSource.Idle is { IsError: false, IsNull: false } && atTarget.Info.IsMaster)
+                    _before[move] = new Before(key, atSource, target, atTarget.Info["master_replid"]);
+            }));
+        }
+    }
+
+    private void Compare(WatchedMove move, Before before, Sight after)
+    {
+        // A restart or a failover gives the target another replication id.
+        if (after.Idle is not { IsError: false, IsNull: false } || !after.Info.IsMaster || after.Info["master_replid"] != before.TargetHistory)
+            return;
+        var atSource = before.AtSource;
+        if (after.Idle.Integer < atSource.Idle.Integer - IdleToleranceSeconds || after.Encoding.Text != atSource.Encoding.Text)
+            _world.Fail("metadata", $"{before.Key} was a {atSource.Encoding} and idle for {atSource.Idle} s; after {move} it is a {after.Encoding} and idle for {after.Idle} s");
+    }
+
+    private void Look(Host node, string key, Action<Sight> seen)
+    {
+        var link = _world.Cli.Connect(node, Topology.DataPort);
+        link.Send([["OBJECT", "ENCODING", key], ["OBJECT", "IDLETIME", key], ["INFO", "replication"]], TimeoutMs, (replies, _) =>
+        {
+            link.Close();
+            if (replies is [{ } encoding, { } idle, { IsError: false } info])
+                seen(new Sight(encoding, encoding.IsError ? encoding : idle, new NodeInfo(info.Text, _world.Queue.NowMs)));
+        });
+    }
+
+    private sealed record Sight(RespValue Encoding, RespValue Idle, NodeInfo Info);
+
+    private sealed record Before(string Key, Sight AtSource, Host Target, string TargetHistory);
+}

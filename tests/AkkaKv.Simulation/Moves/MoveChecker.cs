@@ -1,0 +1,57 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>What the manual promises about the course of a move: it ends, a hopeless one ends at once, and it is interrupted only for a reason.</summary>
+internal sealed class MoveChecker
+{
+    /// <summary>The manual's 30 s without progress, and as long again for the attempt that begins just before they end.</summary>
+    private const long EndMaxMs = 70_000;
+
+    private static readonly string[] LastingErrors = ["says: OOM", "says: NOPERM", "says: MISCONF"];
+    private static readonly string[] RefusalsAtStart = ["says: NOPERM", "has room for"];
+
+    private readonly ClusterWorld _world;
+    private readonly List<(Host Node, int? Slot)> _cancellations = [];
+    private readonly HashSet<string> _acceptedUnchecked = [];
+    private readonly List<Action> _repairs = [];
+
+    public MoveChecker(ClusterWorld world)
+    {
+        _world = world;
+        world.Moves.Reported += Check;
+    }
+
+    /// <summary>An operator tells a node to cancel the move of a slot; null: all its moves.</summary>
+    public void NoteCancellation(Host node, int? slot) => _cancellations.Add((node, slot));
+
+    /// <summary>A resharding tool was told OK about a move that had not begun to copy.</summary>
+    public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
+
+    /// <summary>Repairs an obstacle that harms only moves, and that an operator therefore notices only when they fail.</summary>
+    public void RepairAfterMoves(Action repair) => _repairs.Add(repair);
+
+    /// <summary>Runs until the moves that are under way have ended, however they end.</summary>
+    public void AwaitEnd()
+    {
+        var pending = _world.Moves.Active.ToList();
+        if (!_world.RunUntil(() => !_world.Moves.Active.Intersect(pending).Any(), EndMaxMs))
+            throw new InvariantViolation("moves", $"{_world.Moves.Active.Intersect(pending).First()} has neither succeeded nor failed {EndMaxMs} ms after the cluster came to rest");
+        _repairs.ForEach(repair => repair());
+        _repairs.Clear();
+    }
+
+    private void Check(WatchedMove move)
+    {
+        bool Says(string text) => move.Message.Contains(text, StringComparison.Ordinal);
+        if (!move.IsOver && move.State != WatchedMove.Cancelling && LastingErrors.Any(Says))
+            _world.Fail("moves", $"{move} goes on after an error that does not pass by itself");
+        if (Says("flushed or swapped"))
+            _world.Fail("moves", $"{move} was interrupted, but no client flushes or swaps a database");
+        if (move.State == WatchedMove.Cancelled && !_cancellations.Exists(order => order.Node == move.Source && (order.Slot is not { } slot || move.Has(slot))))
+            _world.Fail("moves", $"nobody has cancelled {move}");
+        if (move.State == WatchedMove.Failed && _acceptedUnchecked.Contains(move.Id) && RefusalsAtStart.Any(Says))
+            _world.Fail("moves", $"CLUSTER SETSLOT NODE answered OK before the target had accepted {move}");
+    }
+}

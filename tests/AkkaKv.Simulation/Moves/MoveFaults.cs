@@ -1,0 +1,93 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>A move of a few keys is over in milliseconds, so faults at random times miss it. These make it last, or strike when it enters a state.</summary>
+internal static class MoveFaults
+{
+    public static readonly Fault[] All =
+    [
+        new("slow-moves", SlowDown) { Fits = options => options.HasShards, ChanceMin = 0.6, LastsAllRound = true },
+        new("cuts-during-moves", (scene, _) => DuringMoves(scene, CutChance, Cut)) { Fits = options => options.HasShards, ChanceMin = 0.4, LastsAllRound = true },
+        new("failovers-during-moves", (scene, _) => DuringMoves(scene, FailoverChance, FailOver)) { Fits = options => options.HasShards, ChanceMin = 0.4, LastsAllRound = true },
+    ];
+
+    /// <summary>Connections between masters are far slower than all others, as between regions.</summary>
+    private static bool SlowDown(FaultScene scene, Host host)
+    {
+        var world = scene.World;
+        List<TcpEnd> slowed = [];
+        world.Fabric.Opened += OnOpened;
+        scene.RepairWhenHealed(() =>
+        {
+            world.Fabric.Opened -= OnOpened;
+            slowed.ForEach(end => end.ExtraDelayUs = 0);
+        });
+        return true;
+
+        void OnOpened(TcpEnd client)
+        {
+            var masters = world.Monitoring.Masters.Where(master => master.Address == client.Host || master.Address == client.Peer.Host).ToList();
+            if (client.Peer.Port != Topology.DataPort || masters is not [var one, var other] || world.Monitoring.ShardOf(one).Contains(other))
+                return;
+
+            // A handover is given up if the target needs 2 s to answer.
+            client.ExtraDelayUs = 1000 * scene.Random.Pick(50, 150, 150, 500, 1_200);
+            slowed.Add(client);
+        }
+    }
+
+    private static bool DuringMoves(FaultScene scene, Func<string, double> chanceOf, Action<FaultScene, WatchedMove, Host> strike)
+    {
+        scene.World.Moves.Entered += OnEntered;
+        scene.RepairWhenHealed(() => scene.World.Moves.Entered -= OnEntered);
+        return true;
+
+        void OnEntered(WatchedMove move)
+        {
+            if (move.Target is { } target && scene.Random.Chance(chanceOf(move.State)))
+                strike(scene, move, target);
+        }
+    }
+
+    /// <summary>A cut changes the steps that follow it.</summary>
+    private static double CutChance(string state) => state switch
+    {
+        WatchedMove.Connecting => 0.2,
+        WatchedMove.Paused => 0.6,
+        WatchedMove.Copying or WatchedMove.Following => 0.1,
+        _ => 0,
+    };
+
+    /// <summary>A failover tests the state that it meets. Most of all that is the decision, which is rarely long enough to be seen.</summary>
+    private static double FailoverChance(string state) => state switch
+    {
+        WatchedMove.Deciding => 0.8,
+        WatchedMove.Copying or WatchedMove.Following or WatchedMove.Paused or WatchedMove.Succeeded => 0.08,
+        _ => 0,
+    };
+
+    /// <summary>Cuts one of the three links that a move needs, mostly for less time than a failover takes.</summary>
+    private static void Cut(FaultScene scene, WatchedMove move, Host target)
+    {
+        var world = scene.World;
+        var roll = scene.Random.Between(0, 9) + (move.State == WatchedMove.Paused ? 5 : 0);
+        var (one, others, port) = roll switch
+        {
+            < 6 => (target, world.Monitoring.ShardOf(target), Topology.DataPort),
+            < 8 => (move.Source, [target], Topology.DataPort),
+            _ => (move.Source, world.SentinelHosts.ToList(), Topology.ClusterPort),
+        };
+        var rules = MoveObstacles.Block(world, [one], others, port, Passage.Dropped);
+        scene.RepairAfter(scene.Random.Between(200, 3_000), () => MoveObstacles.Open(world, rules));
+    }
+
+    private static void FailOver(FaultScene scene, WatchedMove move, Host target)
+    {
+        var (name, victim) = (scene.Random.Pick("failover", "failover", "kill"), scene.Random.Chance(0.7) ? target : move.Source);
+        scene.World.Trace.Note("fault", $"{name} at {victim}");
+        FaultSchedule.Known.First(kind => kind.Name == name).Happen(scene, victim);
+    }
+}

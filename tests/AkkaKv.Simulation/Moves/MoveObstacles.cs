@@ -1,0 +1,104 @@
+using System.Globalization;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>An operator's mistakes with which a move cannot succeed: too little memory, missing rights, a firewall.</summary>
+internal static class MoveObstacles
+{
+    private const long RetryMs = 200;
+
+    /// <summary>Longer than any pause, so that a change and its reversal stay on one connection, in order.</summary>
+    private const long TimeoutMs = 60_000;
+
+    public static readonly Fault[] All =
+    [
+        new("little-memory", (scene, _) => ForAWhile(scene, LimitMemory)) { ChanceMin = 0.2, LastsAllRound = true },
+        new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
+
+        // With found shards the cluster cannot come to rest without moves.
+        new("firewall-between-shards", (scene, _) => SeparateShards(scene))
+        {
+            Fits = options => options is { Layout: Layout.DeclaredShards, Shards: > 1, SentinelsShareHosts: false },
+            LastsAllRound = true,
+        },
+    ];
+
+    /// <summary>Blocks a port between two groups of hosts, in both directions.</summary>
+    public static List<Rule> Block(ClusterWorld world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, Passage effect)
+    {
+        world.Trace.Note("network", $"{effect}: {string.Join(' ', one)} <-> {string.Join(' ', other.Except(one))}, port {port}");
+        List<Rule> rules = [.. one.SelectMany(near => other.Except(one).SelectMany(far => new Rule[] { new(near.Address, far.Address, port, effect), new(far.Address, near.Address, port, effect) }))];
+        world.Fabric.Add(rules);
+        return rules;
+    }
+
+    public static void Open(ClusterWorld world, List<Rule> rules)
+    {
+        world.Trace.Note("network", $"open again: {string.Join(' ', rules.Select(rule => rule.From).Distinct())}");
+        world.Fabric.Remove(rules);
+    }
+
+    private static bool ForAWhile(FaultScene scene, Action<FaultScene, Host, Func<bool>> mistake)
+    {
+        var isOn = scene.UntilHealed();
+        scene.World.Queue.AfterMs(scene.Random.Between(0, 5_000), () =>
+        {
+            foreach (var master in scene.World.Monitoring.Masters.Where(_ => isOn() && scene.Random.Chance(0.7)).ToList())
+                mistake(scene, master, isOn);
+        });
+        return true;
+    }
+
+    private static void LimitMemory(FaultScene scene, Host master, Func<bool> isOn) => scene.World.Cli.Ask(master, Topology.DataPort, ["INFO", "memory"], reply =>
+    {
+        if (reply is not { IsError: false } || !isOn())
+            return;
+        var limit = long.Parse(new NodeInfo(reply.Text, 0)["used_memory"], CultureInfo.InvariantCulture) + scene.Random.Pick(-20_000, 0, 20_000, 200_000);
+        Change(scene, master, ["CONFIG", "SET", "maxmemory", $"{Math.Max(1, limit)}"], ["CONFIG", "SET", "maxmemory", $"{scene.World.Options.MaxMemoryBytes}"]);
+    });
+
+    private static void RevokeRights(FaultScene scene, Host master, Func<bool> isOn)
+    {
+        if (isOn())
+            Change(scene, master, ["ACL", "SETUSER", "default", "-cluster|importslots"], ["ACL", "SETUSER", "default", "+@all"]);
+    }
+
+    private static void Change(FaultScene scene, Host node, string[] change, string[] reversal)
+    {
+        var world = scene.World;
+        var link = world.Cli.Connect(node, Topology.DataPort);
+        world.Trace.Note("operator", $"sends {node}: {string.Join(' ', change)}");
+        link.Send([change], TimeoutMs, (_, _) => { });
+        scene.RepairAfter(scene.Random.Between(1_000, 8_000), Reverse);
+
+        void Reverse() => link.Call(reversal, TimeoutMs, reply =>
+        {
+            world.Trace.Note("operator", $"gets from {node} for {string.Join(' ', reversal)}: {reply?.ToString() ?? "no answer"}");
+            if (reply is { IsError: false } || node.Process is null)
+                link.Close();
+            else
+                world.Queue.AfterMs(RetryMs, Reverse);
+        });
+    }
+
+    /// <summary>It costs half a minute of waiting, so not every round has it.</summary>
+    private static bool SeparateShards(FaultScene scene)
+    {
+        var (world, isOn) = (scene.World, scene.UntilHealed());
+        if (scene.Random.Chance(0.5))
+            return false;
+        world.Queue.AfterMs(scene.Random.Between(0, 8_000), () =>
+        {
+            if (!isOn())
+                return;
+            var nodes = world.Hosts.Where(host => host.HasData).ToList();
+            var rules = Block(world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(Passage.Rejected, Passage.Dropped));
+            world.MoveChecker.RepairAfterMoves(() => Open(world, rules));
+        });
+        return true;
+    }
+}

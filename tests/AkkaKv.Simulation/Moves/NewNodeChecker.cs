@@ -1,0 +1,80 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>
+/// A new shard serves no client before it has the cluster's users. An operator creates a user through a router, and a client tries each new node from its start.
+/// Users are kept in memory, so the cluster is known to have this one only until a data node ends.
+/// </summary>
+internal sealed class NewNodeChecker
+{
+    private const string User = "application";
+    private const long DeployPeriodMs = 1_000;
+    private const long ProbePeriodMs = 100;
+    private const long TimeoutMs = 1_000;
+    private const int ProbesMax = 30;
+
+    private readonly ClusterWorld _world;
+    private readonly HashSet<Host> _unstarted;
+    private int _ends;
+
+    /// <summary>How many data processes had ended when all data nodes were last seen to have the user.</summary>
+    private int? _endsWhenEverywhere;
+
+    private NewNodeChecker(ClusterWorld world) => (_world, _unstarted) = (world, [.. world.Hosts.Where(host => host is { HasData: true, Plan.IsSpare: true })]);
+
+    private bool IsEverywhere => _endsWhenEverywhere == _ends;
+
+    public static void Start(ClusterWorld world)
+    {
+        if (!world.Options.HasShards)
+            return;
+        var checker = new NewNodeChecker(world);
+        world.Ended += host => checker._ends += host.HasData ? 1 : 0;
+        world.Logged += (host, _) => checker.OnLogged(host);
+        checker.Deploy();
+    }
+
+    private void Deploy()
+    {
+        if (_unstarted.Count == 0)
+            return;
+        _world.Queue.AfterMs(DeployPeriodMs, Deploy);
+        if (IsEverywhere)
+            return;
+        _world.Cli.Ask(_world.Hosts.First(host => host.HasRouter), Topology.RouterPort, ["ACL", "SETUSER", User, "on", ">secret", "~*", "+@read"], reply =>
+        {
+            if (reply is { IsError: false })
+                _world.Queue.AfterMs(ProbePeriodMs, AskAll);
+        });
+    }
+
+    private void AskAll()
+    {
+        var nodes = _world.Hosts.Where(host => host.HasData && !_unstarted.Contains(host)).ToList();
+        var (ends, missing) = (_ends, nodes.Count);
+        nodes.ForEach(node => _world.Cli.Ask(node, Topology.DataPort, ["ACL", "GETUSER", User], reply =>
+        {
+            if (reply is { Items.Count: > 0 } && --missing == 0)
+                _endsWhenEverywhere = ends;
+        }));
+    }
+
+    private void OnLogged(Host host)
+    {
+        if (_unstarted.Remove(host) && IsEverywhere)
+            _world.Queue.After(0, () => Probe(host, _world.Cli.Connect(host, Topology.DataPort), _ends, ProbesMax));
+    }
+
+    /// <summary>PUBLISH is what a node without slots can serve. A replica is exempt: after a while it trusts that its master's stream has brought all there is.</summary>
+    private void Probe(Host node, ClientLink link, int ends, int probesLeft) => link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
+    {
+        if (replies is [{ Items: [{ Text: "master" }, ..] }, { IsError: false }, { IsNull: true }] && _ends == ends)
+            _world.Fail("users", $"the new node {node} has served PUBLISH, but does not have the user '{User}', which all other data nodes had before it started");
+        if (replies[^1] is not { Items.Count: > 0 } && probesLeft > 0)
+            _world.Queue.AfterMs(ProbePeriodMs, () => Probe(node, link, ends, probesLeft - 1));
+        else
+            link.Close();
+    });
+}

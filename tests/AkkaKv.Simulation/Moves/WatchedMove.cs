@@ -1,0 +1,39 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>A move of slots, as CLUSTER GETSLOTMIGRATIONS at its source has shown it last.</summary>
+internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRange> slots)
+{
+    public const string Connecting = "connecting", Copying = "snapshotting", Following = "replicating", Paused = "failover-paused", Deciding = "failover-granted";
+    public const string Cancelling = "cancelling", Cancelled = "cancelled", Failed = "failed", Succeeded = "success";
+
+    public string Id => id;
+
+    public Host Source => source;
+
+    /// <summary>The master of the target shard; null: the source names none that is known.</summary>
+    public Host? Target { get; set; }
+
+    /// <summary>Whether the source lists a replica of the target that is not down. It is only kept up to date without a quorum.</summary>
+    public bool HasTargetReplica { get; set; }
+
+    public string State { get; set; } = "";
+
+    /// <summary>The last obstacle, or why the move has failed.</summary>
+    public string Message { get; set; } = "";
+
+    public long KeysSent { get; set; }
+
+    /// <summary>The true time at which the question was sent that all this answers.</summary>
+    public long AskedAtMs { get; set; }
+
+    public bool IsOver => IsFinal(State);
+
+    public static bool IsFinal(string state) => state is Succeeded or Failed or Cancelled;
+
+    public bool Has(int slot) => slots.Any(range => range.First <= slot && slot <= range.Last);
+
+    public override string ToString() => $"the move {id[..8]} from {source} to {Target} ({State}{(Message.Length > 0 ? ": " : "")}{Message})";
+}
