@@ -31,7 +31,9 @@ internal static class ClaimCommands
         bool positionChanged = options.LastId > group.LastId;
         if (positionChanged)
         {
-            stream.Groups.SetPosition(group, options.LastId, group.EntriesRead);
+            // XREADGROUP is propagated as in Redis 7.0, by an XCLAIM of each new entry that leaves the count out. The receiver counts, or the group's lag would be wrong there.
+            bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _) && claimed == options.LastId;
+            stream.Groups.SetPosition(group, options.LastId, isDelivery ? GroupReading.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
         }
 
         StreamConsumer consumer = default;

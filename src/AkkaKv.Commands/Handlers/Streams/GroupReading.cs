@@ -6,6 +6,12 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>How XREADGROUP answers one stream.</summary>
 internal static class GroupReading
 {
+    /// <summary>How many entries a group has read once it has been given the next one.</summary>
+    public static long EntriesReadWith(in StreamView view, StreamGroup group, StreamId next) =>
+        group.EntriesRead != StreamGroup.UnknownRead && !view.HasDeletedFrom(next) ? group.EntriesRead + 1
+        : view.EntriesAdded > 0 ? view.AddedUpTo(next)
+        : group.EntriesRead;
+
     /// <summary>Entries that the group has not seen; from now on they are pending at the consumer.</summary>
     public static void ReplyNew(
         CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count, bool noAck)
@@ -21,10 +27,7 @@ internal static class GroupReading
             StreamId id = entry.Id;
             if (id > group.LastId)
             {
-                long read = group.EntriesRead != StreamGroup.UnknownRead && !view.HasDeletedFrom(id) ? group.EntriesRead + 1
-                    : view.EntriesAdded > 0 ? view.AddedUpTo(id)
-                    : group.EntriesRead;
-                stream.Groups.SetPosition(group, id, read);
+                stream.Groups.SetPosition(group, id, EntriesReadWith(view, group, id));
                 advanced = true;
             }
 

@@ -106,6 +106,21 @@ public sealed class MovedKeyTests : IDisposable
         Assert.StartsWith("\"akkakv", _target.Ask("PING", batch));
     }
 
+    [Fact]
+    public void Entries_that_a_group_reads_during_the_move_are_counted()
+    {
+        Write("XADD hello 1-1 f a", "XADD hello 2-1 f b", "XADD hello 3-1 f c", "XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 2 STREAMS hello >");
+        TestClient connection = _target.StartImport();
+        foreach (string command in _source.Propagated)
+        {
+            connection.Line(command);
+        }
+
+        Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
+        _target.Learn(Completed);
+        AssertSame("XINFO GROUPS hello");
+    }
+
     private void WriteEveryKind()
     {
         Write("SET {hello}number 42", "SET {hello}text a", $"SET {{hello}}long {Long}", "APPEND {hello}raw 1", "APPEND {hello}raw 2", "INCRBYFLOAT {hello}float 3");
