@@ -23,10 +23,11 @@ internal sealed record SentRequest(IReadOnlyList<OwnedArguments> Requests, bool 
 /// Copies are kept while slots move, and of requests that wait.
 /// </summary>
 /// <param name="session">The client.</param>
+/// <param name="transaction">Its transaction.</param>
 /// <param name="several">Sends what is for several shards.</param>
 /// <param name="keys">Finds keys.</param>
 /// <param name="map">The slot map; null: it is not known.</param>
-internal sealed class MovedRequests(ShardedSession session, SpreadRequests several, RequestKeys keys, Func<SlotMap?> map)
+internal sealed class MovedRequests(ShardedSession session, ShardedTransaction transaction, SpreadRequests several, RequestKeys keys, Func<SlotMap?> map)
 {
     /// <summary>News of the slot map are never later than that, if there are any.</summary>
     private const long PatienceMs = 2_000;
@@ -135,7 +136,14 @@ internal sealed class MovedRequests(ShardedSession session, SpreadRequests sever
         var isAny = false;
         while (_redirected.TryPeek(out var next) && map() is { } current)
         {
-            if (next.Sent.Requests.Count == 0 || next.Sent.IsWatched || (now - next.Since >= PatienceMs && current.Version <= copiedBy))
+            if (next.Sent.Requests is [var only] && RequestKinds.Of(only.View) == RequestKind.Watch)
+            {
+                // Its EXEC belongs to the former shard, so a watch at the new one would stay and fail a later transaction.
+                transaction.LoseWatch();
+                next.Answer.Early.Write("+OK\r\n"u8);
+                next.Answer.End();
+            }
+            else if (next.Sent.Requests.Count == 0 || next.Sent.IsWatched || (now - next.Since >= PatienceMs && current.Version <= copiedBy))
             {
                 GiveUp(next.Answer, next.Part, next.Sent.IsWatched);
             }

@@ -55,7 +55,7 @@ public sealed class ShardedSession
         _direct = new DirectRequests(_replies, effects, limits);
         _several = new SpreadRequests(this, _replies);
         _subscriptions = new ShardedSubscriptions(this, _replies);
-        Moved = new MovedRequests(this, _several, _keys, map);
+        Moved = new MovedRequests(this, _transaction, _several, _keys, map);
         Channels = new MovedChannels(this, map);
     }
 

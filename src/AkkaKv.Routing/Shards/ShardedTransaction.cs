@@ -13,6 +13,7 @@ internal sealed class ShardedTransaction(ShardedSession session)
     private int _slot = -1;
     private int _shard = -1;
     private bool _isBroken;
+    private bool _isWatchLost;
 
     /// <summary>What was queued since MULTI while slots move; it is sent with EXEC, all at once, and can be sent again. Null: everything goes to its shard as it comes.</summary>
     private List<OwnedArguments>? _kept;
@@ -97,12 +98,15 @@ internal sealed class ShardedTransaction(ShardedSession session)
         session.Answer(error);
     }
 
+    /// <summary>A WATCH has met a slot that has moved: EXEC answers as if the key had changed.</summary>
+    public void LoseWatch() => _isWatchLost = IsWatching;
+
     /// <summary>RESET, or the transaction has ended.</summary>
     public void Clear()
     {
         _withoutKeys.Clear();
         (_slot, _shard) = (-1, -1);
-        IsBegun = IsWatching = _isBroken = false;
+        IsBegun = IsWatching = _isBroken = _isWatchLost = false;
         _kept = null;
     }
 
@@ -139,6 +143,14 @@ internal sealed class ShardedTransaction(ShardedSession session)
     private void End(RequestKind kind, in Arguments request)
     {
         var isExecuted = kind == RequestKind.Execute;
+        if (isExecuted && _isWatchLost && !_isBroken)
+        {
+            session.SendUnanswered(_shard, new OwnedArguments(_kept is null ? "DISCARD"u8.ToArray() : "UNWATCH"u8.ToArray()).View);
+            session.Answer(RoutedTransaction.AnswerOfFailed(RequestKind.Execute, session.UsesResp3));
+            Clear();
+            return;
+        }
+
         if (_kept is { } kept)
         {
             EndKept(kept, isExecuted, request);

@@ -147,6 +147,25 @@ public sealed class MovedRequestTests
     }
 
     [Fact]
+    public void A_refused_watch_fails_its_own_transaction_and_leaves_nothing_at_the_new_master()
+    {
+        _sides.Send("WATCH hello");
+        _sides.Connect(0);
+        Assert.Equal(["WATCH hello"], _sides.At(0));
+        _sides.Learn(Moving.Complete("m")!);
+        _sides.Reply(0, "-MOVED 866 10.0.0.2:7002\r\n");
+        Assert.Equal("+OK\r\n", _sides.ToClient());
+
+        _sides.Send("MULTI", "INCR hello", "EXEC", "GET hello");
+        _sides.Connect(1);
+
+        Assert.Equal(["MULTI", "INCR hello", "DISCARD"], _sides.At(0));
+        Assert.Equal(["GET hello"], _sides.At(1));
+        _sides.Reply(0, "+OK\r\n+QUEUED\r\n+OK\r\n");
+        Assert.Equal("+OK\r\n+QUEUED\r\n*-1\r\n", _sides.ToClient());
+    }
+
+    [Fact]
     public void No_part_of_a_transaction_whose_watch_is_lost_reaches_the_next_master()
     {
         _sides.Send("WATCH hello");
