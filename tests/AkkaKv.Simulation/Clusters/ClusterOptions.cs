@@ -63,6 +63,9 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Actors.SimulatedCluster.NeedsConvergence"/>
     public bool JoiningNeedsConvergence { get; init; }
 
+    /// <summary>The operator takes a backup before the last round of faults and restores it afterwards, where the manual's steps apply.</summary>
+    public bool HasRestore { get; init; }
+
     public WorkloadOptions Workload { get; init; } = new();
 
     public bool HasShards => Layout != Layout.OneMaster;
@@ -77,7 +80,9 @@ internal sealed record ClusterOptions
         SentinelsShareHosts ? "shared-hosts" : "own-hosts",
         HasQuorum ? "quorum" : "no-quorum",
         .. AppendFsync is null ? (string[])["no-aof"] : ["aof", $"fsync-{AppendFsync}"],
-        .. MaxMemoryBytes > 0 ? (string[])["maxmemory", Eviction.ToString()] : [],
+        .. MaxMemoryBytes > 0 ? (string[])["maxmemory"] : [],
+        Eviction.ToString(),
+        .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
         .. Workload.Kinds.Select(kind => kind.ToString()),
     ];
 
@@ -120,6 +125,7 @@ internal sealed record ClusterOptions
             BackgroundDelayMaxUs = random.Pick(100, 2_000, 30_000),
             Weather = DrawWeather(random),
             JoiningNeedsConvergence = random.Chance(0.5),
+            HasRestore = random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
     }

@@ -17,7 +17,6 @@ internal sealed class ClusterRun
 
     private const long VerificationMaxMs = 180_000;
     private const double TimedFailoverChance = 0.3;
-    private const double RestoreChance = 0.05;
 
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
@@ -98,7 +97,7 @@ internal sealed class ClusterRun
         }
 
         for (var rounds = _harmless is null ? _world.Random.Pick(1, 2, 2, 3) : 1; rounds > 0; rounds--)
-            PlayRound();
+            PlayRound(restores: rounds == 1 && _world.Options.HasRestore);
         if (_lasting is not null)
         {
             _lasting.Check(_calmScene);
@@ -117,9 +116,9 @@ internal sealed class ClusterRun
         _convergence.CompareReplicas();
     }
 
-    private void PlayRound()
+    private void PlayRound(bool restores)
     {
-        var backup = BackupRestore.Fits(_world.Options) && _world.Random.Chance(RestoreChance) ? BackupRestore.TakeBackup(_world) : null;
+        var backup = restores && BackupRestore.Fits(_world.Options) ? BackupRestore.TakeBackup(_world) : null;
         _faults.Begin();
         _world.Run(_world.Random.Between(5_000, 20_000));
         _faults.Heal();
@@ -127,8 +126,11 @@ internal sealed class ClusterRun
         _world.MoveChecker.AwaitEnd();
         if (backup is null)
             return;
-        backup.Restore();
-        Expect(new LossRecovery(_world, _convergence).Run(RecoveryMaxMs), "restore");
+        StrayKeyChecker.Check(_world, backup.Shard, backup.File, () =>
+        {
+            backup.Restore();
+            Expect(new LossRecovery(_world, _convergence).Run(RecoveryMaxMs), "restore");
+        });
         _faults.Budget.Settle();
     }
 

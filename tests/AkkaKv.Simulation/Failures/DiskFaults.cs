@@ -14,6 +14,7 @@ internal static class DiskFaults
         new("failing-fsyncs", (scene, host) => Break(scene, host, disk => disk.FailFsyncs = scene.Random.Pick(0.2, 1, 1))),
         new("failing-renames", (scene, host) => Break(scene, host, disk => disk.FailRenames = scene.Random.Pick(0.3, 1))),
         new("wipe", Wipe),
+        new("wipe-while-degraded", WipeWhileDegraded) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
         new("wipe-sentinels", WipeSentinels) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false } },
         new("crash-in-write", (scene, host) => CrashAt(CrashPoint.InsideWrite, scene, host)),
         new("crash-at-rename", (scene, host) => scene.GroupOf(host).Count(member => (member == host || scene.Random.Chance(0.5)) && CrashAt(CrashPoint.AfterRename, scene, member)) > 0),
@@ -48,6 +49,18 @@ internal static class DiskFaults
             return false;
         Erase(scene, host);
         return true;
+    }
+
+    /// <summary>A node comes back empty while another of its shard is away, so that the shard has to wait.</summary>
+    private static bool WipeWhileDegraded(FaultScene scene, Host host)
+    {
+        const long AbsenceMinMs = 3_000, DowntimeMaxMs = 500;
+        if (!host.HasData || scene.Pick(scene.GroupOf(host).Where(peer => peer != host)) is not { } absent)
+            return false;
+        var isWiped = false;
+        scene.Lasting(0, DowntimeMaxMs, () => isWiped = Wipe(scene, host));
+        scene.Lasting(AbsenceMinMs, long.MaxValue, () => _ = isWiped && scene.Cause("kill", absent));
+        return isWiped;
     }
 
     private static bool WipeSentinels(FaultScene scene, Host host)

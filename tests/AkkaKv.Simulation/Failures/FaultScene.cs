@@ -69,14 +69,6 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
 
     public void RepairWhenHealed(Action repair) => _repairs.Add(repair);
 
-    /// <summary>Returns a condition that holds from now until the world is healed.</summary>
-    public Func<bool> UntilHealed()
-    {
-        var isOn = true;
-        RepairWhenHealed(() => isOn = false);
-        return () => isOn;
-    }
-
     /// <summary>Keeps a host's process from being started for a while.</summary>
     public void HoldDown(Host host)
     {

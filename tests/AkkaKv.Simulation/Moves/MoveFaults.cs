@@ -84,10 +84,6 @@ internal static class MoveFaults
         scene.RepairAfter(scene.Random.Between(200, 3_000), () => MoveObstacles.Open(world, rules));
     }
 
-    private static void FailOver(FaultScene scene, WatchedMove move, Host target)
-    {
-        var (name, victim) = (scene.Random.Pick("failover", "failover", "kill"), scene.Random.Chance(0.7) ? target : move.Source);
-        scene.World.Trace.Note("fault", $"{name} at {victim}");
-        FaultSchedule.Known.First(kind => kind.Name == name).Happen(scene, victim);
-    }
+    private static void FailOver(FaultScene scene, WatchedMove move, Host target) =>
+        scene.Cause(scene.Random.Pick("failover", "failover", "kill"), scene.Random.Chance(0.7) ? target : move.Source);
 }

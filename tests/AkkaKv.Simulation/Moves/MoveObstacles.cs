@@ -42,30 +42,30 @@ internal static class MoveObstacles
         world.Fabric.Remove(rules);
     }
 
-    private static bool ForAWhile(FaultScene scene, Action<FaultScene, Host, Func<bool>> mistake)
+    private static bool ForAWhile(FaultScene scene, Action<FaultScene, Host> mistake)
     {
-        var isOn = scene.UntilHealed();
-        scene.World.Queue.AfterMs(scene.Random.Between(0, 5_000), () =>
+        scene.Later(scene.Random.Between(0, 5_000), () =>
         {
-            foreach (var master in scene.World.Monitoring.Masters.Where(_ => isOn() && scene.Random.Chance(0.7)).ToList())
-                mistake(scene, master, isOn);
+            foreach (var master in scene.World.Monitoring.Masters.Where(_ => scene.Random.Chance(0.7)).ToList())
+                mistake(scene, master);
         });
         return true;
     }
 
-    private static void LimitMemory(FaultScene scene, Host master, Func<bool> isOn) => scene.World.Cli.Ask(master, Topology.DataPort, ["INFO", "memory"], reply =>
+    private static void LimitMemory(FaultScene scene, Host master)
     {
-        if (reply is not { IsError: false } || !isOn())
-            return;
-        var limit = long.Parse(new NodeInfo(reply.Text, 0)["used_memory"], CultureInfo.InvariantCulture) + scene.Random.Pick(-20_000, 0, 20_000, 200_000);
-        Change(scene, master, ["CONFIG", "SET", "maxmemory", $"{Math.Max(1, limit)}"], ["CONFIG", "SET", "maxmemory", $"{scene.World.Options.MaxMemoryBytes}"]);
-    });
-
-    private static void RevokeRights(FaultScene scene, Host master, Func<bool> isOn)
-    {
-        if (isOn())
-            Change(scene, master, ["ACL", "SETUSER", "default", "-cluster|importslots"], ["ACL", "SETUSER", "default", "+@all"]);
+        long? usedBytes = null;
+        scene.World.Cli.Ask(master, Topology.DataPort, ["INFO", "memory"], reply =>
+            usedBytes = reply is { IsError: false } ? long.Parse(new NodeInfo(reply.Text, 0)["used_memory"], CultureInfo.InvariantCulture) : null);
+        scene.Later(RetryMs, () =>
+        {
+            if (usedBytes + scene.Random.Pick(-20_000, 0, 20_000, 200_000) is > 0 and var limit)
+                Change(scene, master, ["CONFIG", "SET", "maxmemory", $"{limit}"], ["CONFIG", "SET", "maxmemory", $"{scene.World.Options.MaxMemoryBytes}"]);
+        });
     }
+
+    private static void RevokeRights(FaultScene scene, Host master) =>
+        Change(scene, master, ["ACL", "SETUSER", "default", "-cluster|importslots"], ["ACL", "SETUSER", "default", "+@all"]);
 
     private static void Change(FaultScene scene, Host node, string[] change, string[] reversal)
     {
@@ -88,13 +88,11 @@ internal static class MoveObstacles
     /// <summary>It costs half a minute of waiting, so not every round has it.</summary>
     private static bool SeparateShards(FaultScene scene)
     {
-        var (world, isOn) = (scene.World, scene.UntilHealed());
+        var world = scene.World;
         if (scene.Random.Chance(0.5))
             return false;
-        world.Queue.AfterMs(scene.Random.Between(0, 8_000), () =>
+        scene.Later(scene.Random.Between(0, 8_000), () =>
         {
-            if (!isOn())
-                return;
             var nodes = world.Hosts.Where(host => host.HasData).ToList();
             var rules = Block(world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(Passage.Rejected, Passage.Dropped));
             world.MoveChecker.RepairAfterMoves(() => Open(world, rules));

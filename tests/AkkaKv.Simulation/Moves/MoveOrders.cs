@@ -29,14 +29,11 @@ internal static class MoveOrders
     private static bool KeepMoving(FaultScene scene, Host host)
     {
         var world = scene.World;
-        var isOn = scene.UntilHealed();
         Next();
         return true;
 
-        void Next() => world.Queue.AfterMs(scene.Random.Between(200, 900), () =>
+        void Next() => scene.Later(scene.Random.Between(200, 900), () =>
         {
-            if (!isOn())
-                return;
             var troubled = world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: false } && world.Moves.Active.All(move => move.Source != node));
             if (scene.Pick(troubled) is { } source)
                 Move(scene, source);

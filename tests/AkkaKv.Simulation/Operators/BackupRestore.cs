@@ -17,6 +17,11 @@ internal sealed class BackupRestore
 
     private BackupRestore(ClusterWorld world, List<Host> shard, byte[] backup) => (_world, _shard, _backup) = (world, shard, backup);
 
+    public List<Host> Shard => _shard;
+
+    /// <summary>The RDB file.</summary>
+    public byte[] File => _backup;
+
     /// <summary>With found shards SIGTERM would move the slots away, and the sentinels must keep running.</summary>
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 

@@ -1,0 +1,49 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>A backup from before a move has keys of slots that its shard no longer owns. The shard that loads it must not drop them in silence.</summary>
+internal static partial class StrayKeyChecker
+{
+    private const long AnswerMaxMs = 6_000;
+
+    /// <summary>Runs a restore, and checks that one of the shard's nodes logs the stray keys, if there are any.</summary>
+    public static void Check(ClusterWorld world, List<Host> shard, byte[] backup, Action restore)
+    {
+        var keys = LastingKey().Matches(Encoding.Latin1.GetString(backup)).Select(match => match.Value).ToList();
+        var strayBefore = ForeignOf(world, shard, keys);
+        var isLogged = false;
+        world.Logged += OnLogged;
+        restore();
+        var stray = ForeignOf(world, shard, strayBefore);
+        world.Logged -= OnLogged;
+        if (stray.Count == 0)
+            return;
+        world.Count("restores with stray keys");
+        if (!isLogged)
+            throw new InvariantViolation("stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
+
+        void OnLogged(Host host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);
+    }
+
+    /// <summary>The keys whose slots the shard's master does not list as its own; none if there is no master.</summary>
+    private static List<string> ForeignOf(ClusterWorld world, List<Host> shard, List<string> keys)
+    {
+        if (keys.Count == 0 || !world.Options.HasShards || world.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
+            return [];
+        List<ListedNode>? nodes = null;
+        world.Cli.Ask(master, Topology.DataPort, ["CLUSTER", "NODES"], reply => nodes = ListedNode.Read(reply));
+        world.RunUntil(() => nodes is not null, AnswerMaxMs);
+        return nodes?.Find(node => node is { IsMyself: true, IsMaster: true }) is { Slots: var owned }
+            ? keys.FindAll(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)) is var slot && !owned.Any(range => range.First <= slot && slot <= range.Last))
+            : [];
+    }
+
+    /// <summary>A key of a sequential client, which does not expire during a world. It is too short to be compressed in the file.</summary>
+    [GeneratedRegex(@"\{w\d+\}\d:(string|list|hash)")]
+    private static partial Regex LastingKey();
+}
