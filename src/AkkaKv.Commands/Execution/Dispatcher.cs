@@ -450,6 +450,7 @@ internal sealed class Dispatcher
         _errorsSeen = reply.ErrorCount;
         context.Row = row;
         session.HasTouchedData |= row.IsAboutData;
+        session.HasRunDataCommand |= row.IsDataCommand;
         session.Effects |= RepeatableCommands.EffectsOf(row, request, context.IsInTransaction);
         context.Changes = 0;
         context.MayDropFields = true;

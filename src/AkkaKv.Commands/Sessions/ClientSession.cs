@@ -139,6 +139,9 @@ public sealed class ClientSession
     /// <summary>Whether something was executed whose reply may tell of data; a refusal tells of nothing. The host sets it back.</summary>
     public bool HasTouchedData { get; set; }
 
+    /// <summary>Like <see cref="HasTouchedData"/>, but EXEC itself does not count. A sentinel changes a node's role in a transaction.</summary>
+    public bool HasRunDataCommand { get; set; }
+
     /// <summary>What the commands executed since the host set this back have done to data.</summary>
     public RequestEffects Effects { get; set; }
 

@@ -25,7 +25,8 @@ public sealed class CommandRow
         _flags = flags;
         Handler = handler;
         RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
-        IsAboutData = name == "exec" || (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
+        IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
+        IsAboutData = IsDataCommand || name == "exec";
     }
 
     /// <summary>The name in lower case, without the container's.</summary>
@@ -48,6 +49,9 @@ public sealed class CommandRow
 
     /// <summary>Whether its reply may tell of data: those of a shard with a quorum wait until a majority has what they tell of.</summary>
     public bool IsAboutData { get; }
+
+    /// <summary>Like <see cref="IsAboutData"/>, but false for EXEC, whose transaction may be all administration.</summary>
+    internal bool IsDataCommand { get; }
 
     /// <summary>Of a write: with which options it may run twice.</summary>
     internal RepeatRule RepeatRule { get; }

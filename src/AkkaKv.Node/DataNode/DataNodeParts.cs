@@ -103,7 +103,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     void IReplicationListener.PromotedFrom(string host, int port) => Role.Promoted(host, port);
 
-    void IReplicationListener.LeadershipEnded() => Aof.Commits.GiveUpQuorum();
+    void IReplicationListener.LeadershipEnded() => Turn.GiveUpQuorum();
 
     string? IReplicationListener.KeepAside(string reason) => OverwrittenData.Keep(_disk, Persistence, Aof, reason);
 

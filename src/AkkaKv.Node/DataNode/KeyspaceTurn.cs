@@ -51,6 +51,16 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     /// <summary>The same for what an earlier turn has changed.</summary>
     public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
 
+    /// <summary>This node is about to stop leading its quorum: no reply that it has written so far leaves as a success, unless a majority has the writes.</summary>
+    public void GiveUpQuorum()
+    {
+        Commits.GiveUpQuorum();
+        if (Commits.Quorum is not { HoldsReplies: true })
+            return;
+        foreach (var session in Engine.Sessions.All)
+            (session.Host as ClientConnection)?.DoubtOutput();
+    }
+
     /// <summary>The connection's session got output that none of its own requests caused: it is sent when the turn ends.</summary>
     public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
 

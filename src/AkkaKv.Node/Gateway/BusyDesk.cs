@@ -53,8 +53,9 @@ public sealed class BusyDesk(IClock clock)
     }
 
     /// <summary>
-    /// Whether the session was answered in the turn that the script is in, by a pop that it waited for, and that must wait for the disk. The disk hears of the turn's writes when it ends, so the client waits as long.
+    /// Whether the session was answered in the turn that the script is in, by a pop that it waited for, and that must wait for the disk or a majority. They hear of the turn's writes
+    /// when it ends, so the client waits as long.
     /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
-        session.Output.Length > 0 && turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true);
+        session.Output.Length > 0 && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));
 }

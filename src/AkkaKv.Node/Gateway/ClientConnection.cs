@@ -27,6 +27,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private bool _sendsAtEnd;
     private HeldReplies? _held;
 
+    /// <summary>See <see cref="DoubtOutput"/>.</summary>
+    private bool _isInDoubt;
+
     /// <summary>Where the requests of the batch begin that is being executed; -1: none is.</summary>
     private int _executedFrom = -1;
 
@@ -88,7 +91,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void AnswerWhileBusy(KeyspaceTurn turn)
     {
         // Behind replies that wait for the disk nothing may be sent.
-        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || !TryTakeBatch())
+        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
             return;
         while (NextRequest < Batch.Count)
         {
@@ -138,7 +141,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         if (IsClosed || _held is not { IsWaiting: true } held)
             return;
         if (Session.IsSubscribed || !held.TryReplaceBy(error))
-            held.Drop();
+            DropHeld();
     }
 
     /// <summary>On the keyspace's turn: it is unknown whether a majority has the writes that the held replies confirm.</summary>
@@ -146,10 +149,24 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void FailHeldUnknown(bool endsAnyway)
     {
         if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
-            _held?.Drop();
+            DropHeld();
         else
             FailHeld(CommitGate.UnknownOutcome);
     }
+
+    /// <summary>The later replies go too: the client would take them for the answers to its earlier requests.</summary>
+    private void DropHeld()
+    {
+        _held?.Drop();
+        Session.Output.Clear();
+    }
+
+    /// <summary>
+    /// On the keyspace's turn: the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail when it does, because a replica's
+    /// replies wait for no majority. Such output lies behind held replies, belongs to the running batch, or is sent when the turn ends.
+    /// </summary>
+    public void DoubtOutput() =>
+        _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
     /// <summary>On the keyspace's turn: what the replies are about that were held back is safe.</summary>
     public void ReleaseHeld()
@@ -210,13 +227,18 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return;
         }
 
-        if (session.Kind == SessionKind.Normal && _turn!.Commits.Holds(this, isAfterWrite, isAboutData))
+        if (_isInDoubt)
         {
-            (_held ??= new HeldReplies()).Begin(session.Output);
+            _isInDoubt = false;
+            _turn!.Commits.HoldInDoubt(this);
+        }
+        else if (session.Kind != SessionKind.Normal || !_turn!.Commits.Holds(this, isAfterWrite, isAboutData))
+        {
+            SendGuarded(session.Output);
             return;
         }
 
-        SendGuarded(session.Output);
+        (_held ??= new HeldReplies()).Begin(session.Output);
     }
 
     private void SendNow() => SendGuarded(Session.Output);
@@ -311,7 +333,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         var (first, lookAheadAt) = (NextRequest, NextRequest);
         var before = turn.Commits.Place;
         var since = Batch.Count - first > RequestsBetweenLooks ? _context.Clock.Nanoseconds : 0;
-        session.HasTouchedData = false;
+        (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
             session.Effects = RequestEffects.None;
         while (NextRequest < Batch.Count)

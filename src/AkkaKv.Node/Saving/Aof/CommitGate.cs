@@ -68,6 +68,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return true;
     }
 
+    /// <summary>Takes output that a replaced master wrote before a majority had what it is about. Nothing can confirm it any more, so it fails as soon as its turn comes.</summary>
+    public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new Held(connection, 0, 0, long.MaxValue, IsInDoubt: true));
+
     /// <summary>Looks once more whether anybody has to wait.</summary>
     public bool OwesAnswers()
     {
@@ -110,7 +113,11 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
         while (queue.TryPeek(out var held))
         {
-            if (held.InFile > inFile)
+            if (held.IsInDoubt)
+            {
+                held.Connection.FailHeldUnknown(endsAnyway: true);
+            }
+            else if (held.InFile > inFile)
             {
                 if (error is null)
                     return;
@@ -148,5 +155,6 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <param name="InFile">What the file must have; 0: nothing.</param>
     /// <param name="Elsewhere">What a majority must have; 0: nothing.</param>
     /// <param name="Until">When the client is told that nobody knows.</param>
-    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until);
+    /// <param name="IsInDoubt">See <see cref="HoldInDoubt"/>.</param>
+    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until, bool IsInDoubt = false);
 }

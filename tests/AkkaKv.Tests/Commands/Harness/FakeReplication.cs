@@ -32,6 +32,9 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
     /// <summary>REPLICAOF as it arrived: "host port", or "no one".</summary>
     public string? ReplicaOfRequested { get; private set; }
 
+    /// <summary>Runs inside REPLICAOF.</summary>
+    public Action? OnReplicaOf { get; set; }
+
     public List<string> HandedOver { get; } = [];
 
     public int EndsOfCommand { get; private set; }
@@ -90,6 +93,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
     public string? ReplicaOf(string? host, int port)
     {
         ReplicaOfRequested = host is null ? "no one" : $"{host} {port}";
+        OnReplicaOf?.Invoke();
         return Refusal;
     }
 

@@ -1,0 +1,175 @@
+using AkkaKv.Network;
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.LifeCycle;
+using AkkaKv.Tests.Persistence.Aof;
+using AkkaKv.Tests.Support;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>No reply about a write that no majority has reaches a client as a success, wherever it lies. Real connections and a real engine, with a quorum that the test controls.</summary>
+public sealed class UnconfirmedReplyTests : IDisposable
+{
+    private const string Unknown = $"-{CommitGate.UnknownOutcome}\r\n";
+
+    private readonly SteppedMachine _machine = new();
+    private readonly TestNode _node = new();
+    private readonly Quorum _quorum = new();
+    private readonly Mailbox _keyspace = new();
+    private readonly BusyDesk _desk;
+    private readonly KeyspaceTurn _turn;
+
+    public UnconfirmedReplyTests()
+    {
+        _desk = new BusyDesk(_machine);
+        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, _quorum), fence: null, _machine.Machine);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void A_reply_behind_one_that_waits_only_for_the_file_fails_when_the_master_is_replaced()
+    {
+        var stream = new AofStream(_machine.Machine, new FailingFile(), FsyncPolicy.Always, () => { });
+        _turn.Commits.Use(stream);
+        stream.Append("set"u8, 0);
+        stream.EndOfCommand();
+        stream.EndTurn();
+        var client = Connect("PING\r\nBLPOP jobs 0\r\n");
+        InTurn(Push);
+        InTurn(StepDown);
+        Assert.Equal("", client.Sent);
+
+        _machine.Drain("aof-writer");
+        InTurn(() => { });
+
+        Assert.Equal(("+PONG\r\n", true), (client.Sent, client.IsClosed));
+    }
+
+    [Fact]
+    public void A_pop_fails_when_the_master_is_replaced_in_the_turn_that_served_it()
+    {
+        var client = Connect("BLPOP jobs 0\r\n");
+        InTurn(() =>
+        {
+            Push();
+            StepDown();
+        });
+        RunPosted();
+
+        Assert.Equal(("", true), (client.Sent, client.IsClosed));
+    }
+
+    [Fact]
+    public void A_write_fails_when_its_own_pipeline_makes_the_master_a_replica()
+    {
+        _quorum.Offset++;
+        _node.Replication.OnReplicaOf = StepDown;
+        var client = Connect("INCR counter\r\nREPLICAOF 10.0.0.1 6379\r\n");
+        Assert.Equal(Unknown + Unknown, client.Sent);
+
+        client.Arrive("PING\r\n");
+        RunPosted();
+        Assert.Equal(Unknown + Unknown + "+PONG\r\n", client.Sent);
+    }
+
+    [Fact]
+    public void The_order_that_replaces_the_master_is_answered()
+    {
+        _quorum.Offset++;
+        _node.Replication.OnReplicaOf = StepDown;
+
+        Assert.Equal("+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n", Connect("MULTI\r\nREPLICAOF 10.0.0.1 6379\r\nEXEC\r\n").Sent);
+    }
+
+    [Fact]
+    public void A_pop_waits_for_a_majority_during_a_long_script()
+    {
+        var client = Connect("BLPOP jobs 0\r\n");
+        _machine.MonotonicMs += 100;
+        InTurn(() =>
+        {
+            Push();
+            _desk.Serve(_turn);
+        });
+        Assert.Equal("", client.Sent);
+
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+        Assert.Equal("*2\r\n$4\r\njobs\r\n$1\r\na\r\n", client.Sent);
+    }
+
+    [Fact]
+    public void No_reply_follows_those_that_were_dropped()
+    {
+        _quorum.Offset++;
+        var client = Connect("GET key\r\nBLPOP jobs 0\r\n");
+        InTurn(Push);
+        InTurn(() => _machine.MonotonicMs += 1_000);
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+
+        Assert.Equal(("", true), (client.Sent, client.IsClosed));
+    }
+
+    private void Push()
+    {
+        _node.Do("RPUSH", "jobs", "a");
+        _quorum.Offset++;
+    }
+
+    private void StepDown()
+    {
+        _turn.GiveUpQuorum();
+        _quorum.AnswerableOffset = long.MaxValue;
+    }
+
+    private MemorySocket Connect(string requests)
+    {
+        var socket = new MemorySocket();
+        var connection = new ClientConnection(socket, new ClientContext(_keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers()));
+        InTurn(() => connection.Begin(_turn));
+        socket.Arrive(requests);
+        RunPosted();
+        return socket;
+    }
+
+    private void RunPosted()
+    {
+        while (_keyspace.Messages.TryDequeue(out var message))
+            InTurn(() => (message as IKeyspaceWork)?.Execute(_turn));
+    }
+
+    private void InTurn(Action work)
+    {
+        _turn.Begin();
+        work();
+        _node.Engine.Housekeeping.EndTurn(_turn.NowMs);
+        _turn.Commits.Look();
+        _turn.End();
+    }
+
+    private sealed class Mailbox : IMailbox
+    {
+        public Queue<object> Messages { get; } = new();
+
+        public void Post(object message) => Messages.Enqueue(message);
+    }
+
+    private sealed class Quorum : IReplyQuorum
+    {
+        public bool IsOn => true;
+
+        public bool ServesByLease => false;
+
+        public bool HoldsReplies => Offset > AnswerableOffset;
+
+        public long Offset { get; set; }
+
+        public long AnswerableOffset { get; set; }
+
+        public TimeSpan ReplyTimeout => TimeSpan.FromSeconds(1);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Text;
+using AkkaKv.Network;
+using AkkaKv.Network.Io;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.LifeCycle;
+
+namespace AkkaKv.Tests.Support;
+
+/// <summary>A socket whose peer is the test. Everything happens on the test's thread.</summary>
+internal sealed class MemorySocket : ConnectedSocket
+{
+    private readonly Io _io = new();
+    private ISocketIoOwner? _owner;
+
+    /// <summary>Everything that was sent to the peer.</summary>
+    public string Sent => _io.Sent.ToString();
+
+    public bool IsClosed { get; private set; }
+
+    public override IPEndPoint RemoteEndPoint => Nowhere;
+
+    public override IPEndPoint LocalEndPoint => Nowhere;
+
+    public override bool IsUnix => false;
+
+    public override bool IsEncrypted => false;
+
+    internal override long Number => 1;
+
+    internal override bool HasInput => !_io.IsDrained;
+
+    internal override IWorkers Workers { get; } = new ManualWorkers();
+
+    /// <summary>Bytes of the peer arrive at a connection that waits for some.</summary>
+    public void Arrive(string text)
+    {
+        _io.Unread = Encoding.Latin1.GetBytes(text);
+        _owner?.OnReadable();
+    }
+
+    public override void SetKeepalive(int seconds)
+    {
+    }
+
+    public override void Refuse(ReadOnlySpan<byte> reply) => Close();
+
+    internal override SocketIo CreateIo(ISocketIoOwner owner)
+    {
+        _owner = owner;
+        return _io;
+    }
+
+    internal override void HoldOutputUntilClosed()
+    {
+    }
+
+    internal override void Shutdown()
+    {
+    }
+
+    protected override void Close() => IsClosed = true;
+
+    private sealed class Io : SocketIo
+    {
+        public ReadOnlyMemory<byte> Unread { get; set; }
+
+        public StringBuilder Sent { get; } = new();
+
+        public override bool IsDrained => Unread.IsEmpty;
+
+        public override bool WaitsWithoutBuffer => true;
+
+        public override bool Start() => false;
+
+        public override bool TryWait() => IsDrained;
+
+        public override int Receive(Memory<byte> target)
+        {
+            var count = Math.Min(target.Length, Unread.Length);
+            Unread[..count].CopyTo(target);
+            Unread = Unread[count..];
+            return count;
+        }
+
+        public override int Send(OutputBuffer output)
+        {
+            Sent.Append(Encoding.Latin1.GetString(output.First.Span));
+            return output.First.Length;
+        }
+
+        public override void Stop()
+        {
+        }
+    }
+}
