@@ -30,6 +30,12 @@ public sealed record NodeSettings
     /// <summary>This process's own directory in <see cref="DataDir"/>, so that several processes can share one.</summary>
     public string StateDirectory => Path.Combine(DataDir, StateFolder);
 
+    /// <summary>
+    /// Where the RDB file and the append-only file are. A node without a shard has no keys, but a client can still make it save. Those files lie apart, so that its next start does not take them for
+    /// another server's data.
+    /// </summary>
+    public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : StateDirectory;
+
     /// <summary>The RESP port of a data node.</summary>
     public required GatewaySettings Gateway { get; init; }
 

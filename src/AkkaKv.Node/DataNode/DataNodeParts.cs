@@ -32,8 +32,8 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         };
         var saving = new SavingContext(this, machine, context.Shell.Keyspace, log);
         Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
-        Persistence = new NodePersistence(saving, settings.Values, settings.StateDirectory);
-        Aof = new NodeAof(saving, settings.Values, settings.StateDirectory, new CommitGate(machine.Clock, Replication.Quorum));
+        Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
+        Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new CommitGate(machine.Clock, Replication.Quorum));
         Streams = new WriteStreams(Replication, Aof);
         var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, this);
 

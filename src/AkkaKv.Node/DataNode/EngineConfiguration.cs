@@ -19,7 +19,7 @@ public static class EngineConfiguration
         // The others can go on while one shard fails over, so they do unless somebody wants it otherwise.
         engine.RequiresFullCoverage = !settings.HasShards;
         engine.Set(Setting.ClusterEnabled, settings.Membership is not null || settings.AwaitedCluster is not null);
-        engine.Set(Setting.Dir, Path.GetFullPath(settings.StateDirectory));
+        engine.Set(Setting.Dir, Path.GetFullPath(settings.DataFileDirectory));
         engine.Set(Setting.QuorumNodes, string.Join(' ', settings.Replication.Quorum.Nodes));
         engine.Set(Setting.ClientOutputBufferLimit, $"normal {Text(gateway.NormalOutput)} slave {Text(gateway.ReplicaOutput)} pubsub {Text(gateway.PubSubOutput)}");
         engine.Set(Setting.LogLevel, settings.Log.Level switch

@@ -175,7 +175,9 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     }
 
     /// <summary>The settings, with what CONFIG SET has changed of them.</summary>
-    private SettingValues PersistenceNow => settings.Values.With(Setting.AofLoadTruncated, context.Engine.Settings.Get(Setting.AofLoadTruncated));
+    private SettingValues PersistenceNow => settings.Values
+        .With(Setting.AofLoadTruncated, context.Engine.Settings.Get(Setting.AofLoadTruncated))
+        .With(Setting.RdbCompression, context.Engine.Settings.Get(Setting.RdbCompression));
 
     private AofLoad LoadOfAof(Store store, RdbFileLoad? rdb, bool isLive) =>
         new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb, _log) { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };

@@ -11,13 +11,12 @@ namespace AkkaKv.Node.Saving.Aof;
 /// own. The manifest is replaced when the base is whole; a rewrite that fails leaves everything loadable. Used on the keyspace's turn.
 /// </summary>
 /// <param name="context">The node.</param>
-/// <param name="settings">The format of the base.</param>
 /// <param name="directory">The files.</param>
 /// <param name="schedule">Learns of each attempt.</param>
 /// <param name="switched">Called when the stream goes on in a new increment.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
-    SavingContext context, SettingValues settings, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
+    SavingContext context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
 {
     private RewriteKind _kind;
 
@@ -69,6 +68,7 @@ internal sealed class AofRewrite(
             FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
             IsAofBase = true,
         };
+        var settings = context.Engine.Settings;
         var format = new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), context.Engine.KeyUseAt(context.UnixMs));
         var dump = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);

@@ -28,7 +28,7 @@ internal sealed class NodeAof
         (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
         _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
         _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
-        _rewrite = new AofRewrite(context, settings, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
+        _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
         _feed = new AofFeed(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
     }
 
