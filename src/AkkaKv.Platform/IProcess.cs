@@ -17,6 +17,9 @@ public interface IProcess
 
     /// <summary>Raises the limit of open files (<c>ulimit -n</c>) as far as the system allows. Returns <paramref name="wanted"/>, or the limit if that is lower.</summary>
     long RaiseOpenFileLimit(long wanted);
+
+    /// <summary>Ends the process at once, without stopping the node in order.</summary>
+    void Exit(int exitCode);
 }
 
 /// <summary>What does not change while a process runs.</summary>

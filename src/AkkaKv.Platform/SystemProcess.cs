@@ -39,6 +39,9 @@ public sealed partial class SystemProcess : IProcess
     }
 
     /// <inheritdoc/>
+    public void Exit(int exitCode) => Environment.Exit(exitCode);
+
+    /// <inheritdoc/>
     public long RaiseOpenFileLimit(long wanted)
     {
         ProcessMemory.Prepare();

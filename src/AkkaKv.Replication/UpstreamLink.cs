@@ -68,7 +68,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 Wait(outbox);
                 break;
             case UpstreamInput.Stop:
-                Leave("no longer wanted", now, outbox);
+                Leave("The link to the master is closed: this node stops following it", now, outbox);
                 State = UpstreamState.Stopped;
                 break;
             case UpstreamInput.Position position when State == UpstreamState.Waiting:

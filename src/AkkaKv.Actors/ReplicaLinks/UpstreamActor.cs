@@ -14,5 +14,5 @@ internal sealed class UpstreamActor : LinkActor
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _client.Leave();
+    protected override void PostStop() => _client.Close();
 }

@@ -151,8 +151,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<SummaryChanged>(reports.OnSummary);
         Receive<RunScript>(scripts.Run);
         Receive<ScriptEnded>(scripts.OnEnded);
-        Receive<CrashProcess>(_ => Environment.Exit(SimulatedCrashExitCode));
-        Receive<Terminated>(OnTerminated);
+        Receive<CrashProcess>(_ => Context.GetMachine().Process.Exit(SimulatedCrashExitCode));
+        Receive<Terminated>(terminated => _clients.OnMonitorGone(MonitorActors.MailboxOf(terminated.ActorRef)));
     }
 
     private void ReceiveFromClients()
@@ -220,11 +220,5 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         if (_events.Record(happened))
             _clients.Publish(happened.Channel, happened.Message);
-    }
-
-    private void OnTerminated(Terminated terminated)
-    {
-        if (!_masters.Replace(MonitorActors.MailboxOf(terminated.ActorRef)))
-            _clients.OnMonitorGone(Uri.UnescapeDataString(terminated.ActorRef.Path.Name));
     }
 }

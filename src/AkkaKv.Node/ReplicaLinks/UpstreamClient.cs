@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Network;
+using AkkaKv.Node.Outbound;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -21,6 +22,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     private readonly Machine _machine = context.Machine;
     private readonly IMailbox _keyspace = context.Actors.Keyspace;
     private readonly OutputBuffer _output = new();
+    private readonly ActorConnects _connects = new(context.Machine.Network);
 
     private UpstreamLink? _link;
     private int _generation;
@@ -82,8 +84,15 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         }
     }
 
+    /// <summary>The actor has stopped.</summary>
+    public void Close()
+    {
+        Leave();
+        _connects.Close();
+    }
+
     /// <summary>Closes the link, and follows nobody from now on.</summary>
-    public void Leave()
+    private void Leave()
     {
         if (_link is not null)
             Step(UpstreamInput.Stop.Instance);
@@ -109,6 +118,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
 
     private void OnConnectEnded(UpstreamMessage.ConnectEnded ended)
     {
+        _connects.Take(ended.Socket);
         if (ended.Attempt != _attempt || _link is null)
         {
             ended.Socket?.Dispose();
@@ -288,7 +298,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     {
         var attempt = ++_attempt;
         var request = new ConnectRequest(host, port, access.OutgoingTls) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null };
-        _machine.Network.Connect(request, result => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? "")));
+        _connects.Connect(request, result => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? "")));
     }
 
     private void Disconnect()

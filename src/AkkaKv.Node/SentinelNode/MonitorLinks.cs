@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Outbound;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -16,6 +17,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
 {
     private readonly Dictionary<int, InstanceConnection> _links = [];
     private readonly HashSet<int> _connecting = [];
+    private readonly ActorConnects _connects = new(network);
 
     /// <summary>The input that a reply is to the monitor.</summary>
     public static SentinelInput Translate(LinkReply reply)
@@ -40,13 +42,14 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     public void Open(OpenLink open)
     {
         _connecting.Add(open.Link);
-        network.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new ConnectEnded(open, result)));
+        _connects.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new ConnectEnded(open, result)));
     }
 
     /// <summary>Takes the connection over, and returns the inputs for the monitor.</summary>
     public SentinelInput[] OnConnectEnded(ConnectEnded ended)
     {
         var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);
+        _connects.Take(result.Socket);
         if (!_connecting.Remove(link))
         {
             // The monitor has stopped waiting for it.
@@ -78,9 +81,10 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
             connection.Drop();
     }
 
-    /// <summary>Closes all connections.</summary>
+    /// <summary>Closes all connections, those that are still being made too.</summary>
     public void CloseAll()
     {
+        _connects.Close();
         foreach (var connection in _links.Values)
             connection.Drop();
     }

@@ -35,6 +35,8 @@ internal sealed class SentinelClients(
     /// <summary>How many requests have come so far.</summary>
     public long RequestsReceived { get; private set; }
 
+    private static ReadOnlySpan<byte> MonitorFailed => "-ERR The monitor of this master failed and was replaced; the command may not have been executed\r\n"u8;
+
     /// <summary>A client has connected.</summary>
     public void Add(SentinelClientConnection connection)
     {
@@ -85,12 +87,13 @@ internal sealed class SentinelClients(
         CloseIfComplete(answer.Ticket, ticket);
     }
 
-    /// <summary>A monitor has gone and will not answer.</summary>
-    public void OnMonitorGone(string masterName)
+    /// <summary>A monitor has ended and will not answer. One that has failed is replaced, and its requests are not repeated: one of them may have been the cause.</summary>
+    public void OnMonitorGone(IMailbox monitor)
     {
-        foreach (var (number, ticket) in _tickets.Where(open => open.Value.Route.MasterNames.Contains(masterName)).ToList())
+        var error = masters.Replace(monitor) ? MonitorFailed : "-ERR No such master with that name\r\n"u8;
+        foreach (var (number, ticket) in _tickets.Where(open => open.Value.Asked.ContainsKey(monitor)).ToList())
         {
-            ticket.Answers.TryAdd(masterName, "-ERR No such master with that name\r\n"u8.ToArray());
+            ticket.Answers.TryAdd(ticket.Asked[monitor], error.ToArray());
             CloseIfComplete(number, ticket);
         }
     }
@@ -205,9 +208,13 @@ internal sealed class SentinelClients(
         }
         var number = ++_lastTicket;
         client.IsAwaiting = true;
-        _tickets.Add(number, new Ticket(client, route));
+        var ticket = _tickets[number] = new Ticket(client, route);
         foreach (var name in route.MasterNames)
-            masters.Find(name)!.Post(new ExecuteCommand(number, request, client.Session.Reply.RespVersion));
+        {
+            var monitor = masters.Find(name)!;
+            ticket.Asked[monitor] = name;
+            monitor.Post(new ExecuteCommand(number, request, client.Session.Reply.RespVersion));
+        }
     }
 
     private void CloseIfComplete(long number, Ticket ticket)
@@ -280,6 +287,9 @@ internal sealed class SentinelClients(
 
     private sealed record Ticket(Client Client, SentinelRoute Route)
     {
+        /// <summary>The master's name for each monitor that got the request. By now the name may have another monitor.</summary>
+        public Dictionary<IMailbox, string> Asked { get; } = [];
+
         public Dictionary<string, byte[]> Answers { get; } = new(StringComparer.Ordinal);
     }
 }

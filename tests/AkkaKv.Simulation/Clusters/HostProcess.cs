@@ -40,7 +40,7 @@ internal sealed class HostProcess : IProcessShell
             Clock = clock,
             Disk = host.Disk.Mount(),
             Network = _network,
-            Process = SimulatedProcessFacts.Instance,
+            Process = new SimulatedProcessFacts(Kill),
             Random = new SeededRandomSource(random.Fork()),
             Workers = _workers,
         };
@@ -127,6 +127,12 @@ internal sealed class HostProcess : IProcessShell
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost && !WasSignalled)
             _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
         _host.OnExited(exit);
+    }
+
+    private void Kill()
+    {
+        if (!Life.IsOver)
+            _host.Kill();
     }
 
     private bool RunBackgroundWork()

@@ -3,10 +3,9 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>Constants, because INFO prints them and its length affects the network.</summary>
-internal sealed class SimulatedProcessFacts : IProcess
+/// <param name="kill">Ends the process.</param>
+internal sealed class SimulatedProcessFacts(Action kill) : IProcess
 {
-    public static readonly SimulatedProcessFacts Instance = new();
-
     public ProcessIdentity Identity { get; } = new(1, "akkakv", "Simulation", 8L << 30);
 
     public (long Count, TimeSpan Pauses) Collections => default;
@@ -16,4 +15,6 @@ internal sealed class SimulatedProcessFacts : IProcess
     public ProcessUsage MeasureUsage() => new(64L << 20, 8L << 20, TimeSpan.Zero, TimeSpan.Zero);
 
     public long RaiseOpenFileLimit(long wanted) => wanted;
+
+    public void Exit(int exitCode) => kill();
 }

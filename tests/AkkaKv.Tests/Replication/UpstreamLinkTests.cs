@@ -166,7 +166,7 @@ public sealed class UpstreamLinkTests
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.Equal(["disconnect", "down no longer wanted"], Step(link, UpstreamInput.Stop.Instance));
+        Assert.Equal(["disconnect", "down The link to the master is closed: this node stops following it"], Step(link, UpstreamInput.Stop.Instance));
         Assert.Equal((UpstreamState.Stopped, long.MaxValue), (link.State, link.NextDeadline));
         Assert.Equal(["ask position"], Step(link, UpstreamInput.Start.Instance));
     }

@@ -1,0 +1,86 @@
+using Akka.Actor;
+using Akka.Configuration;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Configuration;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.EndToEnd.Tests.Sentinel;
+
+/// <summary>A sentinel in this process whose monitor fails, or that is to crash. Its master's port is free.</summary>
+public sealed class SentinelCrashTests : IAsyncLifetime
+{
+    private readonly TestDirectory _directory = new();
+    private readonly ActorSystem _system = ActorSystem.Create("crash", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(ActorSystemConfiguration.Defaults));
+    private readonly RecordedProcess _process = new();
+    private readonly int _port = FreePorts.One();
+    private IActorRef _sentinel = ActorRefs.Nobody;
+    private IActorRef _monitor = ActorRefs.Nobody;
+
+    public async Task InitializeAsync()
+    {
+        var file = _directory.Write("sentinel.conf", $$"""
+            akkakv {
+              roles = [sentinel], name = "alone", data-dir = "{{_directory.FullName}}"
+              cluster { port = 1, secret = "not-a-secret" }
+              sentinel { port = {{_port}}, voters = [alone], masters.mymaster { host = "127.0.0.1", port = {{FreePorts.One()}}, quorum = 1 } }
+            }
+            """);
+        var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
+        Assert.Empty(loaded.Problems);
+        var machine = Machine.Real with { Process = _process };
+        _system.RunOn(machine);
+
+        // SHUTDOWN makes the monitor fail in the sentinel's own turn, so the next request of a pipeline goes to the failed one.
+        _sentinel = _system.ActorOf(SentinelActor.Props(machine, loaded.Settings!, new TlsContext(loaded.Settings!.Tls), new TrafficCounters(), () => _monitor.Tell(Kill.Instance)), "sentinel");
+        await _sentinel.Ask<Listening>(Listen.Instance, Eventually.DefaultDeadline);
+        _monitor = await _system.ActorSelection("/user/sentinel/mymaster").ResolveOne(Eventually.DefaultDeadline);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _system.Terminate();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task A_client_whose_monitor_fails_gets_an_error_and_goes_on_with_the_new_one()
+    {
+        using var client = await RespConnection.OpenAsync(_port);
+        await client.SendRawAsync("SHUTDOWN\r\nSENTINEL MASTER mymaster\r\nSENTINEL MASTER mymaster\r\n");
+
+        Assert.Contains("was replaced", (await client.ReceiveAsync()).Text, StringComparison.Ordinal);
+        Assert.Equal("mymaster", (await client.ReceiveAsync())[1].Text);
+    }
+
+    [Fact]
+    public async Task A_simulated_failure_ends_the_process_of_its_machine_with_the_code_of_Redis()
+    {
+        _sentinel.Tell(new CrashProcess());
+
+        Assert.Equal(99, await _process.Exited.Task.WaitAsync(Eventually.DefaultDeadline));
+    }
+
+    private sealed class RecordedProcess : IProcess
+    {
+        public TaskCompletionSource<int> Exited { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ProcessIdentity Identity => SystemProcess.Instance.Identity;
+
+        public (long Count, TimeSpan Pauses) Collections => default;
+
+        public long ThreadProcessorNanoseconds => 0;
+
+        public ProcessUsage MeasureUsage() => default;
+
+        public long RaiseOpenFileLimit(long wanted) => wanted;
+
+        public void Exit(int exitCode) => Exited.SetResult(exitCode);
+    }
+}
