@@ -31,7 +31,7 @@ internal sealed class Topology
         var spares = options.Layout == Layout.OneMaster ? (options.HasQuorum ? 1 : 0) : options.NodesPerShard;
         for (var index = 0; index < dataNodes + spares; index++)
         {
-            var roles = options.SentinelsShareHosts && index < options.Sentinels ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
+            var roles = options.SentinelsShareHosts && index < Math.Min(options.Sentinels, dataNodes) ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
             _hosts.Add(new HostPlan($"d{index + 1}", $"10.0.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
         }
         for (var index = Sentinels.Count(); index < options.Sentinels; index++)

@@ -9,7 +9,7 @@ internal static class GroupFaults
     [
         new("terminate-group", (scene, host) => CauseAt(scene.GroupOf(host), scene, "terminate")),
         new("wipe-group", WipeAllButOne) { Fits = options => options.HasQuorum },
-        new("sentinel-outage", (scene, _) => StopSentinels(scene)) { Fits = options => !options.SentinelsShareHosts },
+        new("sentinel-outage", StopSentinels) { Fits = options => !options.SentinelsShareHosts },
         new("redeploy", (scene, _) => Redeploy(scene)) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false, AppendFsync: not null } },
     ];
 
@@ -25,12 +25,17 @@ internal static class GroupFaults
         return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
     }
 
-    /// <summary>All sentinels, or all but one, are away for longer than anybody waits for an answer.</summary>
-    private static bool StopSentinels(FaultScene scene)
+    /// <summary>
+    /// Two or more sentinels are away for longer than anybody waits for an answer, mostly the first ones, which act first. What has stopped them may stop a data node, too.
+    /// </summary>
+    private static bool StopSentinels(FaultScene scene, Host host)
     {
-        var survivor = scene.Random.Chance(0.5) ? scene.Pick(scene.World.SentinelHosts) : null;
-        var durationMs = scene.Random.Between(4_000, 9_000);
-        scene.Lasting(durationMs, durationMs + 500, () => CauseAt(scene.World.SentinelHosts.Where(sentinel => sentinel != survivor), scene, "kill"));
+        var random = scene.Random;
+        var sentinels = (random.Chance(0.7) ? scene.World.SentinelHosts : scene.World.SentinelHosts.OrderBy(_ => random.Next())).ToList();
+        var durationMs = random.Between(5_000, 9_000);
+        scene.Lasting(durationMs, durationMs + 500, () => CauseAt(sentinels.Take((int)random.Between(2, sentinels.Count)), scene, "kill"));
+        if (host.HasData && random.Chance(0.6))
+            scene.Later(random.Between(0, 500), () => scene.Cause("terminate", host));
         return true;
     }
 
