@@ -56,12 +56,11 @@ public sealed class LookAheadTests : IDisposable
 
     private static string Run(TestNode node, string[] requests, bool looksAhead)
     {
-        for (int i = 0; i < Elements; i++)
-        {
-            node.Do("SADD", "set", $"e:{i}");
-            node.Do("HSET", "hash", $"f:{i}", "value");
-            node.Do("ZADD", "zset", $"{i % 100}", $"e:{i}");
-        }
+        var numbers = Enumerable.Range(0, Elements);
+        node.Do(["SADD", "set", .. numbers.Select(i => $"e:{i}")]);
+        node.Do(["HSET", "hash", .. numbers.SelectMany(i => (string[])[$"f:{i}", "value"])]);
+        node.Do(["ZADD", "zset", .. numbers.SelectMany(i => (string[])[$"{i % 100}", $"e:{i}"])]);
+        node.Replication.DropPropagated();
 
         var output = new OutputBuffer();
         for (int i = 0; i < 200; i++)

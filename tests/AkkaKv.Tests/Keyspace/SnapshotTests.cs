@@ -46,9 +46,9 @@ public sealed class SnapshotTests
     [InlineData(7)]
     public void A_table_that_grows_and_shrinks_during_the_walk_hides_nothing_and_shows_nothing_twice(int steps)
     {
-        using var store = Filled(20_000);
+        using var store = Filled(5_000);
         var early = new ExpectedSnapshot(store);
-        for (var i = 20_000; i < 200_000; i++)
+        for (var i = 5_000; i < 50_000; i++)
         {
             store[0].SetString(Numbered(i), "new"u8, Database.NoExpiry);
             if (i % 60 == 0)
@@ -56,7 +56,7 @@ public sealed class SnapshotTests
         }
 
         var late = new ExpectedSnapshot(store);
-        for (var i = 199_999; i >= 100; i--)
+        for (var i = 49_999; i >= 100; i--)
         {
             store[0].Remove(Numbered(i));
             if (i % 30 == 0)

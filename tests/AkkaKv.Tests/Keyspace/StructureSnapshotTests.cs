@@ -341,8 +341,9 @@ public sealed class StructureSnapshotTests
             {
                 Assert.Equal(content.ExpireAtMs, _found[key].ExpireAtMs);
                 Assert.Equal(content.Type, _found[key].Type);
-                Assert.Equal(content.Items, _found[key].Items);
-                Assert.Equal(content.Elements.OrderBy(pair => pair.Key, StringComparer.Ordinal), _found[key].Elements.OrderBy(pair => pair.Key, StringComparer.Ordinal));
+                Assert.True(content.Items.SequenceEqual(_found[key].Items), $"The list {key} differs.");
+                Assert.Equal(content.Elements.Count, _found[key].Elements.Count);
+                Assert.True(content.Elements.All(_found[key].Elements.Contains), $"The elements of {key} differ.");
             }
 
             return true;
@@ -399,7 +400,7 @@ public sealed class StructureSnapshotTests
                     Assert.True(_found.TryAdd((database, key), new Content(part.Key.Type) { ExpireAtMs = part.Key.ExpireAtMs }));
                     break;
                 case SnapshotPartKind.Element:
-                    Assert.Equal(_inside, key);
+                    Assert.True(_inside == key, key);
                     _model.PartsSeen++;
                     if (part.Key.Type == DataType.List)
                     {
@@ -412,7 +413,7 @@ public sealed class StructureSnapshotTests
                     _found[(database, key)].Elements.Add(Text(part.Element.Key), value);
                     break;
                 default:
-                    Assert.Equal(_inside, key);
+                    Assert.True(_inside == key, key);
                     Assert.Equal(part.Count, part.Key.Type == DataType.List ? _pieces : _found[(database, key)].Elements.Count);
                     _pieces = 0;
                     _inside = null;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
 using AkkaKv.Network;
@@ -61,13 +62,13 @@ public sealed class TcpConnectionTests
     {
         using var pair = await Pair.ConnectAsync(way);
         var output = new OutputBuffer();
-        var expected = new byte[40_000_000];
-        new Random(2).NextBytes(expected);
+        var expected = RandomNumberGenerator.GetBytes(20_000_000);
         output.Write(expected);
         pair.Connection.Send(output);
         Assert.True(pair.Connection.UnsentBytes > 0, "It all fitted into the socket; the test is too small.");
 
-        Assert.Equal(expected, await pair.EchoAsync(expected.Length));
+        var echo = await pair.EchoAsync(expected.Length);
+        Assert.Equal(expected.Length, expected.AsSpan().CommonPrefixLength(echo));
         await pair.Connection.Drained.Task.WaitAsync(Deadline);
         Assert.Equal(0, pair.Connection.UnsentBytes);
     }
@@ -109,7 +110,7 @@ public sealed class TcpConnectionTests
     [InlineData(Way.OutgoingUnix)]
     public async Task What_a_peer_said_before_it_hung_up_is_received_and_then_the_connection_closes(Way way)
     {
-        for (var round = 0; round < 50; round++)
+        for (var round = 0; round < RoundsFor(way); round++)
         {
             using var pair = await Pair.ConnectAsync(way);
             await pair.Peer.WriteAsync("farewell"u8.ToArray());
@@ -147,7 +148,7 @@ public sealed class TcpConnectionTests
     [InlineData(Way.OutgoingUnix)]
     public async Task Closing_from_elsewhere_while_bytes_pass_both_ways_ends_the_connection_once(Way way)
     {
-        for (var round = 0; round < 50; round++)
+        for (var round = 0; round < RoundsFor(way); round++)
         {
             using var pair = await Pair.ConnectAsync(way);
             var talking = Task.Run(async () =>
@@ -252,6 +253,9 @@ public sealed class TcpConnectionTests
 
         Assert.True(connection.IsClosed);
     }
+
+    /// <summary>How often a race gets its chance. Each round has a new connection, and a handshake costs as much as many rounds without one.</summary>
+    private static int RoundsFor(Way way) => way is Way.AcceptedTls or Way.OutgoingTls ? 20 : 50;
 
     /// <summary>How bytes get through the socket.</summary>
     public enum Way

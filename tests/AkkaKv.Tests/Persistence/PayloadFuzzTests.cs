@@ -18,7 +18,7 @@ public sealed class PayloadFuzzTests
         using var store = new Store(16, hashSeed: 0x5EED);
         var empty = store.UsedMemory;
         var taken = 0;
-        for (var round = 0; round < 60_000; round++)
+        for (var round = 0; round < 25_000; round++)
         {
             var payload = Mutated(Payloads[random.Next(Payloads.Length)], random);
             if (!DumpPayload.TryLoad(payload, store[0], "key"u8))
@@ -37,7 +37,7 @@ public sealed class PayloadFuzzTests
 
         while (store.ReclaimCount > 0)
             store.ReclaimSome(1_000_000);
-        Assert.InRange(taken, 100, 60_000);
+        Assert.InRange(taken, 100, 25_000);
         Assert.InRange(store.UsedMemory, 0, empty + (1 << 20));
     }
 

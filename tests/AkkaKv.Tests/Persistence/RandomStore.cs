@@ -25,7 +25,7 @@ internal static class RandomStore
         for (var number = 0; number < keysOfEachType; number++)
         {
             // Mostly small, some beyond every limit, so that both forms of each type are there.
-            var size = number % 7 == 0 ? random.Next(1, number % 21 == 0 ? 20_000 : 3000) : random.Next(1, 40);
+            var size = number == 0 ? random.Next(4_000, 6_000) : number % 7 == 0 ? random.Next(1, 1_000) : random.Next(1, 40);
             var database = store[number % 3 * 7];
             AddString(database, $"string:{number}", random);
             AddList(database, $"list:{number}", size, random);

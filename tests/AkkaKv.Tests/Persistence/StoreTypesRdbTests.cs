@@ -197,9 +197,11 @@ public sealed class StoreTypesRdbTests
         }
     }
 
-    /// <summary>Compares value by value, so that a failure names the key, and then as a whole.</summary>
+    /// <summary>Compares as a whole, and after a difference value by value, so that the failure names the key.</summary>
     private static void Same(Store expected, Store actual)
     {
+        if (DataDigest.Of(expected) == DataDigest.Of(actual))
+            return;
         for (var index = 0; index < expected.DatabaseCount; index++)
         {
             var names = new List<byte[]>();
@@ -214,7 +216,7 @@ public sealed class StoreTypesRdbTests
             }
         }
 
-        Assert.Equal(DataDigest.Of(expected), DataDigest.Of(actual));
+        Assert.Fail("The stores differ in their keys.");
     }
 
     private static byte[] Dump(Store store, long slice, bool inParts, bool compress, IKeyUse? use = null)

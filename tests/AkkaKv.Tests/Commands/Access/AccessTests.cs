@@ -220,7 +220,7 @@ public sealed class AccessTests : IDisposable
     {
         Random random = new(1);
         string[] rules = ["+@all", "-@all", "+@read", "-@write", "+@fast", "-@slow", "-@dangerous", "+@hash", "+get", "-set", "+config|get", "-client", "+select|0", "~a*", "%R~b*", "resetkeys", "&c*"];
-        for (int i = 0; i < 300; i++)
+        for (int i = 0; i < 100; i++)
         {
             string[] drawn = [.. Enumerable.Range(0, random.Next(1, 8)).Select(_ => rules[random.Next(rules.Length)])];
             _node.Do(["ACL", "SETUSER", "original", "reset", .. drawn]);

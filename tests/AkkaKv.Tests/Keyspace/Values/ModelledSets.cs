@@ -157,7 +157,7 @@ internal sealed class ModelledSets : IDisposable
             if (!model.TryGetValue(key, out var members))
                 continue;
             foreach (var member in database.ReadSet(database.Find(Of(key))))
-                Assert.Equal(expected.Add(Read(member)), result.Editor.Add(member));
+                Assert.True(expected.Add(Read(member)) == result.Editor.Add(member));
             Assert.True(expected.IsSupersetOf(members));
         }
 
@@ -209,7 +209,7 @@ internal sealed class ModelledSets : IDisposable
         Assert.Equal(model.TryGetValue(key, out var members), entry.Exists);
         if (members is null)
             return;
-        Assert.Equal(members, Members(database.Index, entry), StringComparer.Ordinal);
+        Assert.True(members.SetEquals(Members(database.Index, entry)), $"The members of {key} differ.");
         var set = database.ReadSet(entry);
         Assert.Equal(members.Count, set.Count);
         var probe = RandomMember(members);
@@ -226,7 +226,7 @@ internal sealed class ModelledSets : IDisposable
             cursor = set.Scan(cursor, ref scanned, static (ref SortedSet<string> seen, Element member) => seen.Add(Read(member)));
         }
         while (cursor != 0);
-        Assert.Equal(members, scanned, StringComparer.Ordinal);
+        Assert.True(members.SetEquals(scanned), $"The scan of {key} differs.");
     }
 
     private string RandomKey() => $"set:{_random.Next(KeyCount)}";
@@ -235,7 +235,7 @@ internal sealed class ModelledSets : IDisposable
     {
         // Sets of integers stay such for a while.
         var number = _random.Next(_memberCount);
-        if (members is null || (members.All(IsInteger) && _random.Next(200) > 0))
+        if (members is null || (AreIntegers(members) && _random.Next(200) > 0))
             return (number % 3 == 0 ? number * 5_000_000_000 : number % 3 == 1 ? number * 50_000 : -number).ToString(CultureInfo.InvariantCulture);
         return (number % 50) switch
         {
@@ -247,6 +247,10 @@ internal sealed class ModelledSets : IDisposable
             _ => $"member:{number}",
         };
     }
+
+    /// <summary>Looks at a few members only: the others that <see cref="RandomMember"/> draws sort first, last, or begin with a zero.</summary>
+    private static bool AreIntegers(SortedSet<string> members) =>
+        members.Count == 0 || (IsInteger(members.Min!) && IsInteger(members.Max!) && members.GetViewBetween("00", "0:").Min is null);
 
     private static bool IsInteger(string member) =>
         long.TryParse(member, CultureInfo.InvariantCulture, out var value) && value.ToString(CultureInfo.InvariantCulture) == member;
