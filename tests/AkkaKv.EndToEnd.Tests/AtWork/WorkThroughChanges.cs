@@ -120,13 +120,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
         switch (change)
         {
             case "asked to hand over":
-                await Eventually.TrueAsync("another master", async () =>
-                {
-                    if (await _cluster.MasterPortAsync() != old)
-                        return true;
-                    await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "FAILOVER", "mymaster", "COORDINATED");
-                    return false;
-                });
+                await PlannedFailover.RunAsync(_cluster.SentinelPorts[0], "mymaster", "COORDINATED");
                 break;
             case "told itself to hand over":
                 await RespConnection.OnceAsync(old, "FAILOVER");

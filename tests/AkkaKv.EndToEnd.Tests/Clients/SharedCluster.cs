@@ -34,9 +34,7 @@ public sealed class SharedCluster : IAsyncLifetime
     public async Task<int> FailOverAsync()
     {
         int old = await Cluster.MasterPortAsync();
-        await Eventually.TrueAsync("a replica that can be promoted", async () =>
-            (await RespConnection.OnceAsync(Cluster.SentinelPorts[0], "SENTINEL", "FAILOVER", "mymaster")).Text == "OK");
-        int now = await Cluster.MasterOtherThanAsync(old);
+        int now = await PlannedFailover.RunAsync(Cluster.SentinelPorts[0], "mymaster");
         await Eventually.TrueAsync("the old master as a replica", async () =>
             await RespConnection.InfoAsync(old, "replication", "master_link_status") == "up"
             && await RespConnection.InfoAsync(old, "replication", "master_port") == $"{now}");

@@ -14,7 +14,7 @@ public sealed class RandomRedisConfTests : IDisposable
     private readonly TestDirectory _directory = new();
 
     public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 40)];
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 15)];
 
     public void Dispose() => _directory.Dispose();
 

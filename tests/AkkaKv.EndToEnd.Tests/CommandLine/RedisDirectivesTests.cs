@@ -50,18 +50,19 @@ public sealed class RedisDirectivesTests : IDisposable
     {
         var differences = new List<string>();
         var lines = ConfigTable.All.Where(parameter => !Own.Contains(parameter.Name)).SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
-        await Parallel.ForEachAsync(lines, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (line, _) =>
+        var files = lines.Select((line, number) => (Line: line, Path: _directory.Write($"{number}.conf", $"{line}\n{Stop}\n"))).ToList();
+
+        // A shell starts thousands of processes in a fraction of the time that .NET needs.
+        using var shell = TestProcess.Start("sh", "-c", """for file in "$0"/*.conf; do redis-server "$file" >"$file.said" 2>&1; done""", _directory.FullName);
+        await shell.EndAsync(TimeSpan.FromMinutes(5));
+        foreach (var (line, file) in files)
         {
-            string file = _directory.Write($"{Guid.NewGuid():N}.conf", $"{line}\n{Stop}\n");
-            (int _, string text) = await TestProcess.RunAsync("redis-server", file);
-            string theirs = text.Split('\n').Last(said => said.Length > 0);
+            string theirs = File.ReadLines($"{file}.said").Last(said => said.Length > 0);
             string ours = Refusal(file);
             if (!ours.StartsWith(theirs, StringComparison.Ordinal))
-            {
-                lock (differences)
-                    differences.Add($"{line}: '{ours}' instead of '{theirs}'");
-            }
-        });
+                differences.Add($"{line}: '{ours}' instead of '{theirs}'");
+        }
+
         Assert.True(differences.Count == 0, string.Join('\n', differences.Order(StringComparer.Ordinal)));
     }
 

@@ -8,6 +8,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
 /// <summary>What a node keeps of a cluster that redis-cli has made, and what follows from it. The files here are of format 1, and have to be read by every later version.</summary>
+[Trait(Suites.Name, Suites.Core)]
 public sealed class ClusterMembershipTests : IDisposable
 {
     internal const string Nodes = """

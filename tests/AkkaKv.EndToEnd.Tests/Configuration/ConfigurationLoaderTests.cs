@@ -8,6 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
+[Trait(Suites.Name, Suites.Core)]
 public sealed class ConfigurationLoaderTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -40,9 +40,10 @@ public sealed class ParameterRoundTripTests : IDisposable
         var parameter = ConfigTable.Find(name)!;
         string[] values = name == "replicaof" ? ["db1 6379", "::1 65535", "db1 0", "a b 7"] : Extremes;
         var taken = 0;
+        var defaults = Load([]);
         foreach (var value in values)
         {
-            var settings = EngineConfiguration.Of(Load([]));
+            var settings = EngineConfiguration.Of(defaults);
             if (name == "replicaof")
                 settings.Set(Setting.ReplicaOf, value);
             else if (parameter.Change(settings, value) is not null)

@@ -9,6 +9,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
 /// <summary>What becomes of a directory when its data node loses its place.</summary>
+[Trait(Suites.Name, Suites.Core)]
 public sealed class PlaceFileTests : IDisposable
 {
     private static readonly DeclaredShard Shard = new("shard1", [new HostPort("127.0.0.1", 6379)]);

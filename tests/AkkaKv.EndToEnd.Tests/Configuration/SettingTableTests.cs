@@ -1,12 +1,14 @@
 using System.Collections;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
 /// <summary>The rows of <see cref="Setting"/> and reference.conf agree.</summary>
+[Trait(Suites.Name, Suites.Core)]
 public sealed class SettingTableTests
 {
     private readonly LoadedConfiguration _reference = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable());

@@ -1,8 +1,10 @@
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
+[Trait(Suites.Name, Suites.Core)]
 public sealed class SettingTextTests
 {
     [Theory]

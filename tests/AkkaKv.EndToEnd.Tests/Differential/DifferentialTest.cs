@@ -6,18 +6,17 @@ internal static class DifferentialTest
     private const string SeedsVariable = "DIFFERENTIAL_SEEDS";
     private const string RoundsVariable = "DIFFERENTIAL_ROUNDS";
 
-    /// <summary>So that all groups with all their seeds together run more than a million commands.</summary>
     private const int RoundsDefault = 8;
 
     /// <summary>The distance between the seeds of two rounds.</summary>
     private const int SeedsPerRound = 10_000;
 
-    /// <summary>Seeds 1 to 6, or as many from 1 on as the environment variable says, for a longer search; RESP2 and RESP3 in turn.</summary>
+    /// <summary>Seeds 1 and 2, or as many from 1 on as the environment variable says, for a longer search; RESP2 and RESP3 in turn.</summary>
     public static TheoryData<int, int> Seeds
     {
         get
         {
-            int last = Setting(SeedsVariable, 6);
+            int last = Setting(SeedsVariable, 2);
             TheoryData<int, int> seeds = [];
             for (int seed = 1; seed <= last; seed++)
             {

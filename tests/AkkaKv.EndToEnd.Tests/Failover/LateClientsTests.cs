@@ -1,5 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
@@ -14,7 +15,12 @@ public sealed class LateClientsTests
     [Fact]
     public async Task A_planned_change_of_the_master_costs_clients_of_the_sentinels_no_request()
     {
-        using LocalCluster cluster = await LocalCluster.StartAsync();
+        // Every change here is asked for: a machine that is busy with other tests must not cause one.
+        using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=5s"]);
+
+        // A handover fails between a node that has learned the id and one that has not.
+        foreach (int port in cluster.DataPorts)
+            await Eventually.TrueAsync("the cluster id", async () => await RespConnection.InfoAsync(port, "replication", "cluster_id") is { } id && ClusterIds.IsId(id));
         using var end = new CancellationTokenSource();
         Task<long>[] counting = [.. Enumerable.Range(0, Clients).Select(number => CountAsync(cluster, number, end.Token))];
         for (int change = 0; change < 6; change++)

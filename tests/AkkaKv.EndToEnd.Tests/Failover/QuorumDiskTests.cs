@@ -2,63 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>Members of a quorum whose files are damaged, or whose disk fails.</summary>
+/// <summary>Members of a quorum whose real disk fails.</summary>
 public sealed class QuorumDiskTests
 {
-    [Fact]
-    public async Task A_master_with_a_damaged_file_moves_it_aside_and_resynchronises_but_not_while_the_others_are_away()
-    {
-        using var cluster = await LocalCluster.StartAsync();
-        var master = await cluster.MasterPortAsync();
-        int[] replicas = [.. cluster.DataPorts.Where(port => port != master)];
-        await Task.WhenAll(cluster.DataPorts.Select(WholeAsync));
-        await RespConnection.SetOnReplicasAsync(master, "balance", "amount=1000", replicas: 2);
-        var home = await HomeAsync(master);
-        var increment = await Eventually.ResultAsync("the write in the file", () => Task.FromResult(
-            Directory.GetFiles(home, "*.incr.aof", SearchOption.AllDirectories).SingleOrDefault(path => File.ReadAllText(path).Contains("amount=1000", StringComparison.Ordinal))));
-        var others = await Task.WhenAll(replicas.Select(LocalCluster.ProcessIdAsync));
-        await KillAsync(master);
-        File.WriteAllText(increment, File.ReadAllText(increment).Replace("amount=1000", "amount=9000", StringComparison.Ordinal));
-
-        TestProcess.Signal(others[0], "STOP");
-        using (var refused = cluster.StartAgain(master))
-        {
-            Assert.Equal(1, await refused.EndAsync(TimeSpan.FromSeconds(60)));
-            Assert.Contains("Start the other data nodes", refused.Output);
-            Assert.False(Directory.Exists(Path.Combine(home, "kept")));
-        }
-
-        TestProcess.Signal(others[0], "CONT");
-        using var started = cluster.StartAgain(master);
-        await WholeAsync(master);
-        foreach (var port in cluster.DataPorts.Append(cluster.RouterPort))
-            await Eventually.TrueAsync($"the true value at {port}", async () => (await RespConnection.OnceAsync(port, "GET", "balance")).Text == "amount=1000");
-        var kept = Assert.Single(Directory.GetDirectories(Path.Combine(home, "kept")));
-        Assert.Contains("amount=9000", File.ReadAllText(Path.Combine(kept, "appendonlydir", Path.GetFileName(increment))));
-    }
-
-    [Fact]
-    public async Task Zeros_at_the_end_of_a_killed_members_file_are_damage_and_no_interrupted_write()
-    {
-        using var cluster = await LocalCluster.StartAsync();
-        var master = await cluster.MasterPortAsync();
-        var replica = cluster.DataPorts.First(port => port != master);
-        await Task.WhenAll(cluster.DataPorts.Select(WholeAsync));
-        await RespConnection.SetOnReplicasAsync(master, "balance", "amount=1000", replicas: 2);
-        var home = await HomeAsync(replica);
-        var increment = await Eventually.ResultAsync("the write in the file", () => Task.FromResult(
-            Directory.GetFiles(home, "*.incr.aof", SearchOption.AllDirectories).SingleOrDefault(path => File.ReadAllText(path).Contains("amount=1000", StringComparison.Ordinal))));
-        await KillAsync(replica);
-        var bytes = await File.ReadAllBytesAsync(increment);
-        bytes.AsSpan(bytes.AsSpan().IndexOf("amount=1000"u8)).Clear();
-        await File.WriteAllBytesAsync(increment, bytes);
-
-        using var started = cluster.StartAgain(replica);
-        await started.LineAsync("zeros have replaced the data");
-        await Eventually.TrueAsync("the value", async () => (await RespConnection.OnceAsync(replica, "GET", "balance")).Text == "amount=1000");
-        Assert.NotEmpty(Directory.GetDirectories(Path.Combine(home, "kept")));
-    }
-
     [FailingDiskFact]
     public async Task A_replica_that_cannot_write_quorum_json_or_its_increment_confirms_nothing_until_it_can()
     {

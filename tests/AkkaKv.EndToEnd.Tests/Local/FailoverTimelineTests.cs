@@ -1,7 +1,9 @@
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
+[Trait(Suites.Name, Suites.Core)]
 public sealed class FailoverTimelineTests
 {
     private const string Master = "master mymaster 127.0.0.1 7001";

@@ -8,6 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
+[Trait(Suites.Name, Suites.Core)]
 public sealed class LocalPlanTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

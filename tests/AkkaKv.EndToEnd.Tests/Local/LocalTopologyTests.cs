@@ -6,21 +6,11 @@ namespace AkkaKv.EndToEnd.Tests.Local;
 public sealed class LocalTopologyTests
 {
     [Fact]
-    public async Task It_shows_who_is_where_and_what_to_type_next()
-    {
-        using LocalCluster cluster = await LocalCluster.StartAsync();
-        await cluster.Process.LineAsync("Ctrl-C ends all of it");
-        string output = cluster.Process.Output;
-        Assert.Contains($"127.0.0.1:{cluster.RouterPort}", output);
-        Assert.All(cluster.DataPorts.Concat(cluster.SentinelPorts), port => Assert.Contains($"127.0.0.1:{port}", output));
-        Assert.Contains($"redis-cli -p {cluster.RouterPort} set greeting hello", output);
-        Assert.DoesNotContain('\u001b', output);
-    }
-
-    [Fact]
+    [Trait(Suites.Name, Suites.Core)]
     public async Task Writing_through_the_router_goes_on_after_the_master_is_killed_and_the_old_master_returns_as_a_replica()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync();
+        await AssertShowsWhoIsWhereAndWhatToTypeNextAsync(cluster);
         int old = await cluster.MasterPortAsync();
         using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
         Assert.Equal("OK", (await client.CallAsync("SET", "before", "kill")).Text);
@@ -63,6 +53,15 @@ public sealed class LocalTopologyTests
         int[] children = await ChildrenAsync(cluster);
         cluster.Process.Kill();
         await Eventually.TrueAsync("the end of all processes", () => Task.FromResult(children.All(HasEnded)));
+    }
+
+    private static async Task AssertShowsWhoIsWhereAndWhatToTypeNextAsync(LocalCluster cluster)
+    {
+        await cluster.Process.LineAsync("Ctrl-C ends all of it");
+        string output = cluster.Process.Output;
+        Assert.All(cluster.DataPorts.Concat(cluster.SentinelPorts).Append(cluster.RouterPort), port => Assert.Contains($"127.0.0.1:{port}", output));
+        Assert.Contains($"redis-cli -p {cluster.RouterPort} set greeting hello", output);
+        Assert.DoesNotContain('\u001b', output);
     }
 
     private static async Task<int[]> ChildrenAsync(LocalCluster cluster)

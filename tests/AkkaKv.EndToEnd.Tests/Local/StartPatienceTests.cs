@@ -1,8 +1,10 @@
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
 /// <summary>When the start of a local topology has failed, with a minute in which nothing may move.</summary>
+[Trait(Suites.Name, Suites.Core)]
 public sealed class StartPatienceTests
 {
     private readonly StartPatience _patience = new(TimeSpan.FromSeconds(60));

@@ -152,15 +152,14 @@ public sealed class LargeValueTests
         }
     }
 
-    private static string Text(int length, int seed)
+    /// <summary>Random letters that repeat after a prime number of them, so that a piece in the wrong place shows.</summary>
+    private static string Text(int length, int seed) => string.Create(length, new Random(seed), static (text, random) =>
     {
-        var random = new Random(seed);
-        return string.Create(length, random, static (text, random) =>
-        {
-            for (int i = 0; i < text.Length; i++)
-                text[i] = (char)('a' + random.Next(26));
-        });
-    }
+        Span<char> period = text[..Math.Min(text.Length, 100_003)];
+        random.GetItems("abcdefghijklmnopqrstuvwxyz", period);
+        for (int at = period.Length; at < text.Length; at += period.Length)
+            period[..Math.Min(period.Length, text.Length - at)].CopyTo(text[at..]);
+    });
 
     private static async Task<long> UsedAsync(RespConnection client) => long.Parse(
         (await client.CallAsync("INFO", "memory")).Text.Split("\r\n").First(line => line.StartsWith("used_memory:", StringComparison.Ordinal))["used_memory:".Length..],

@@ -1,8 +1,10 @@
 using System.Text;
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Server.Http;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
+[Trait(Suites.Name, Suites.Core)]
 public sealed class HttpRequestTests
 {
     [Theory]

@@ -1,4 +1,6 @@
+using System.Buffers;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
@@ -52,10 +54,14 @@ internal static class AofFolder
         using var connection = await RespConnection.OpenAsync(port);
         for (var number = 0; number < 100; number++)
         {
-            await connection.CallAsync("SELECT", $"{random.Next(4)}");
-            foreach (var request in Requests(random, number))
+            // Together, so that they share an fsync.
+            string[][] requests = [["SELECT", $"{random.Next(4)}"], .. Requests(random, number)];
+            var bytes = new ArrayBufferWriter<byte>();
+            Array.ForEach(requests, request => RequestWriter.Write(bytes, request));
+            await connection.SendRawAsync(bytes.WrittenMemory);
+            foreach (var _ in requests)
             {
-                var reply = await connection.CallAsync(request);
+                var reply = await connection.ReceiveAsync();
                 Assert.False(reply.IsError, reply.Text);
             }
         }

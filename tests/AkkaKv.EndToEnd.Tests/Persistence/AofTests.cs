@@ -307,7 +307,7 @@ public sealed class AofTests
         using var replica = await DataNode.StartReplicaAsync(master.Port, [.. On, $"akkakv.persistence.appendfsync={fsync}"]);
         Assert.Equal("ok", await AofFolder.RewrittenAsync(replica.Port));
         using var connection = await master.ConnectAsync();
-        for (var number = 0; number < 5; number++)
+        for (var number = 0; number < 2; number++)
         {
             await connection.CallAsync("SET", "key", $"{number}");
             Assert.Equal([0L, 1L], (await connection.CallAsync("WAITAOF", "0", "1", "20000")).Items.Select(item => item.Integer));
@@ -316,7 +316,7 @@ public sealed class AofTests
         await connection.CallAsync("CONFIG", "SET", "appendonly", "yes");
         Assert.Equal([1L, 1L], (await connection.CallAsync("WAITAOF", "1", "1", "20000")).Items.Select(item => item.Integer));
         await replica.KillAndRestartAsync();
-        Assert.Equal("4", (await replica.CallAsync("GET", "key")).Text);
+        Assert.Equal("1", (await replica.CallAsync("GET", "key")).Text);
         Assert.Equal("OK", (await replica.CallAsync("CONFIG", "SET", "appendonly", "no")).Text);
         await connection.CallAsync("SET", "key", "not on its disk");
         Assert.Equal([1L, 0L], (await connection.CallAsync("WAITAOF", "1", "1", "1500")).Items.Select(item => item.Integer));

@@ -74,9 +74,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         if (await MasterOfAsync(shard) != port)
             return;
-        await Eventually.TrueAsync("the order to hand over", async () =>
-            (await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "FAILOVER", $"shard{shard + 1}", "COORDINATED")).Text == "OK");
-        await Eventually.TrueAsync($"a successor of {port}", async () => await MasterOfAsync(shard) != port);
+        await PlannedFailover.RunAsync(_cluster.SentinelPorts[0], $"shard{shard + 1}", "COORDINATED");
         await WaitForWholeQuorumAsync(shard);
         await _clients.AssertProgressAsync($"the handover of {port}");
     }

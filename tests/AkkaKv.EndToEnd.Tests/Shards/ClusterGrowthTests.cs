@@ -5,6 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>A master is started beside a running cluster and takes its share; it gives everything back before it ends.</summary>
+[Trait(Suites.Name, Suites.Core)]
 public sealed partial class ClusterGrowthTests
 {
     private const int KeyCount = 20_000;
@@ -12,7 +13,7 @@ public sealed partial class ClusterGrowthTests
     [Fact]
     public async Task A_new_shard_takes_its_share_and_gives_it_back()
     {
-        using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 0);
+        using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 0, "--set", "akkakv.sentinel.master-defaults.down-after=5s");
         using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
         for (int i = 0; i < KeyCount; i++)
             await client.SendAsync("SET", $"key:{i}", $"{i}");

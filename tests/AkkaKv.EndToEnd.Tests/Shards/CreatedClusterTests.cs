@@ -32,9 +32,15 @@ public sealed class CreatedClusterTests : IDisposable
         for (int number = 0; number < 50; number++)
             Assert.Equal("OK", await OfKeyAsync("SET", $"key:{number}", $"{number}"));
 
-        await Eventually.TrueAsync("its replica has what the first master has", async () => (await RespConnection.OnceAsync(_basePort, "INFO", "replication")).Text.Contains("state=online", StringComparison.Ordinal), Patience);
+        // There is no quorum, so a write survives its master only if the replica has it. The key hello is in the first master's slots.
+        await Eventually.TrueAsync("its replica has what the first master has", async () =>
+        {
+            using RespConnection first = await RespConnection.OpenAsync(_basePort);
+            return (await first.CallAsync("SET", "hello", "last")).Text == "OK" && (await first.CallAsync("WAIT", "1", "1000")).Integer == 1;
+        }, Patience);
         _processes[0].Kill();
-        await Eventually.TrueAsync("a replica in the place of the first master", async () => (await NodesAsync(1)).Count(line => line.Contains(" connected ", StringComparison.Ordinal) && line.Contains('-') && line.Split(' ').Length > 8) == 3, Patience);
+        await Eventually.TrueAsync("a replica in the place of the first master", async () =>
+            (await NodesAsync(1)).Count(line => line.Split(' ') is { Length: > 8 } words && !words[1].StartsWith($"{AddressOf(0)}@", StringComparison.Ordinal)) == 3, Patience);
         await StartAsync(0);
         await AssertWholeAsync();
 
@@ -77,7 +83,7 @@ public sealed class CreatedClusterTests : IDisposable
                 dir "{directory}"
                 cluster-enabled yes
                 cluster-config-file nodes.conf
-                cluster-node-timeout 1000
+                cluster-node-timeout 3000
                 cluster-port {_basePort + BusPorts + number}
                 appendonly yes
                 repl-diskless-sync-delay 0

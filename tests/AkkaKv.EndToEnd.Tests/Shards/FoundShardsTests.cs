@@ -30,6 +30,7 @@ public sealed class FoundShardsTests : IDisposable
     }
 
     [Fact]
+    [Trait(Suites.Name, Suites.Core)]
     public async Task A_cluster_grows_by_nodes_that_are_started_and_shrinks_by_nodes_that_are_stopped()
     {
         StartData(1, 2, 3);
@@ -63,46 +64,6 @@ public sealed class FoundShardsTests : IDisposable
         await counting.AssertNothingLostAsync();
     }
 
-    [Fact]
-    public async Task A_node_that_is_lost_is_replaced_by_one_that_is_left_over()
-    {
-        StartData(1, 2, 3, 4);
-        using var counting = await CountingClient.StartAsync(_basePort);
-
-        // On a busy machine the fourth gets in already, because another one starts late.
-        await Eventually.TrueAsync("three nodes in the shard", async () => (await NodesAsync()).Count >= 3, Patience);
-        int lost = (await NodesAsync()).First(node => node.IsMaster).Number;
-
-        _processes[Data + lost].Kill();
-        int[] left = [.. Enumerable.Range(1, 4).Where(number => number != lost)];
-        await Eventually.TrueAsync("the fourth in the place of the lost one", async () =>
-        {
-            string? quorum = null;
-            foreach (int number in left)
-                quorum ??= await RespConnection.InfoAsync(_basePort + Data + number, "replication", "quorum_nodes_present") is { Length: > 0 } present && present == "3/3"
-                    ? await RespConnection.InfoAsync(_basePort + Data + number, "replication", "quorum_standing")
-                    : null;
-            return quorum is not null && left.All(number => quorum.Contains($":{_basePort + Data + number}", StringComparison.Ordinal));
-        }, Patience);
-        await counting.AssertNothingLostAsync();
-    }
-
-    [Fact]
-    public async Task A_cluster_that_was_down_whole_comes_back_as_it_was()
-    {
-        StartData(1, 2, 3);
-        await Eventually.TrueAsync("the router serves", async () => (await RespConnection.OnceAsync(_basePort, "SET", "key", "value")).Text == "OK", Patience);
-        foreach (TestProcess process in _processes.Values)
-            process.Signal("TERM");
-        foreach (TestProcess process in _processes.Values)
-            Assert.Equal(0, await process.EndAsync(Patience));
-
-        StartOthers();
-        StartData(1, 2, 3);
-        await Eventually.TrueAsync("the value is there again", async () => (await RespConnection.OnceAsync(_basePort, "GET", "key")).Text == "value", Patience);
-        Assert.Equal(KeySlotCount, await SlotsOfAsync(1, 2, 3));
-    }
-
     [RequiresProgram("redis-cli")]
     public async Task An_operator_puts_a_node_where_he_wants_it()
     {
@@ -131,10 +92,13 @@ public sealed class FoundShardsTests : IDisposable
 
         foreach (int number in (int[])[1, 2, 3])
         {
+            // It also overlooks a node that is listed as failed or disconnected, as the newcomer is while it starts again in its shard.
             await Eventually.TrueAsync("the newcomer at every node", async () =>
-                (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Contains(id, StringComparison.Ordinal), Patience);
+                (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Split('\n')
+                    .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);
         }
 
+        await Eventually.TrueAsync("the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
         (code, output) = await TestProcess.RunAsync("redis-cli", "--cluster", "del-node", $"127.0.0.1:{_basePort + Data + 1}", id);
         Assert.True(code == 0, output);
         await Eventually.TrueAsync("a node without a place", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
@@ -161,7 +125,7 @@ public sealed class FoundShardsTests : IDisposable
         string[] common =
         [
             "shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on", $"data-dir={_directory.FullName}", "sentinel.replace-after=3s",
-            "sentinel.voters=s1,s2,s3", "sentinel.master-defaults.quorum=2", "sentinel.master-defaults.down-after=1s", $"router.sentinels=127.0.0.1:{_basePort + Sentinel + 1}",
+            "sentinel.voters=s1,s2,s3", "sentinel.master-defaults.quorum=2", "sentinel.master-defaults.down-after=5s", $"router.sentinels=127.0.0.1:{_basePort + Sentinel + 1}",
             $"cluster.port={_basePort + port + RemotingOffset}", "cluster.secret=known to all of them",
             $"cluster.seeds={string.Join(',', Enumerable.Range(1, 3).Select(number => $"127.0.0.1:{_basePort + Sentinel + number + RemotingOffset}"))}",
         ];

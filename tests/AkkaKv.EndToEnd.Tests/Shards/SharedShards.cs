@@ -41,9 +41,7 @@ public sealed class SharedShards : IAsyncLifetime, ISharedServer
     {
         string name = $"shard{shard + 1}";
         int old = await MasterPortAsync(name);
-        await Eventually.TrueAsync("a replica that can be promoted", async () =>
-            (await RespConnection.OnceAsync(Cluster.SentinelPorts[0], "SENTINEL", "FAILOVER", name, "COORDINATED")).Text == "OK");
-        await Eventually.TrueAsync($"another master of {name}", async () => await MasterPortAsync(name) != old);
+        await PlannedFailover.RunAsync(Cluster.SentinelPorts[0], name, "COORDINATED");
         await Eventually.TrueAsync("the old master as a replica", async () => await RespConnection.InfoAsync(old, "replication", "master_link_status") == "up");
     }
 

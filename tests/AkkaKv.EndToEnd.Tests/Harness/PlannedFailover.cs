@@ -1,0 +1,32 @@
+using AkkaKv.Server.Administration;
+
+namespace AkkaKv.EndToEnd.Tests.Harness;
+
+/// <summary>Has a sentinel replace a master that is alive.</summary>
+public static class PlannedFailover
+{
+    /// <summary>
+    /// Returns the new master's port when the failover has ended. OK only means that one has begun: a master keeps its role if its successor does not catch up within a
+    /// second, or if only one of the two has learned the id of a new cluster. The order is then repeated, but never while a failover runs, which could cause a second one.
+    /// </summary>
+    public static async Task<int> RunAsync(int sentinel, string name, params string[] options)
+    {
+        int old = await AwaitRestAsync(sentinel, name);
+        int master = old;
+        await Eventually.TrueAsync($"another master of {name}", async () =>
+        {
+            if ((master = await AwaitRestAsync(sentinel, name)) == old)
+                await RespConnection.OnceAsync(sentinel, ["SENTINEL", "FAILOVER", name, .. options]);
+            return master != old;
+        }, TimeSpan.FromMinutes(1));
+        return master;
+    }
+
+    /// <summary>Waits until the sentinel runs no failover, and returns the master's port.</summary>
+    private static async Task<int> AwaitRestAsync(int sentinel, string name) => int.Parse(
+        await Eventually.ResultAsync($"the end of the failover of {name}", async () =>
+        {
+            var master = await RespConnection.OnceAsync(sentinel, "SENTINEL", "MASTER", name);
+            return master.Field("flags").Contains("failover_in_progress", StringComparison.Ordinal) ? null : master.Field("port");
+        }), null);
+}

@@ -1,0 +1,50 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A majority has lost its data, and only an operator can give it up.</summary>
+public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private static readonly ClusterOptions InMemory = new() { AppendFsync = null };
+
+    [Fact]
+    public void When_a_majority_has_lost_its_data_nobody_leads_before_a_user_accepts_that()
+    {
+        Start(InMemory);
+        Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
+        Host[] forgetful = [Master, Replicas[0]];
+        Kill(forgetful);
+        Restart(forgetful);
+
+        AwaitReply("everything they ever confirmed", Sentinel, "SENTINEL", "CKQUORUM", "mymaster");
+        Assert.True(Call(Router, "GET", "key").IsError);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
+        AwaitReply("OK", Router, "SET", "key", "anew");
+    }
+
+    [Fact]
+    public void A_node_that_returns_after_an_accepted_loss_keeps_a_snapshot_of_what_it_had_in_memory()
+    {
+        Start(InMemory);
+        var keeper = Replicas[^1];
+        Host[] forgetful = [.. World.DataHosts.Except([keeper])];
+        Assert.Equal("OK", Ask(Router, "SET", "key", "given-up"));
+        AwaitReply("given-up", keeper, "GET", "key");
+
+        Pause(keeper);
+        Kill(forgetful);
+        Restart(forgetful);
+        Await("two empty nodes and an absent one", () =>
+        {
+            string[] plan = [.. Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Select(line => line.Text)];
+            return plan.Count(line => line.EndsWith("has no data of this shard", StringComparison.Ordinal)) == 2 && plan.Any(line => line.Contains("unreachable", StringComparison.Ordinal));
+        });
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
+        AwaitReply("OK", Router, "SET", "other", "written since");
+
+        Resume(keeper);
+        AwaitReply("written since", keeper, "GET", "other");
+        Assert.Contains("given-up", ReadFile(keeper, Assert.Single(KeptFiles(keeper), path => path.EndsWith(".rdb", StringComparison.Ordinal))));
+    }
+}

@@ -1,0 +1,74 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A master gives its role away, and a client behind the router counts on without an error.</summary>
+public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_master_hands_over_when_a_sentinel_asks_when_it_is_told_itself_and_before_it_stops()
+    {
+        Start(new());
+        var link = Connect(Router);
+
+        // The connection of a client that uses scripts goes on only where the router knows that the role is given away.
+        Assert.Equal("1", Ask(link, "EVAL", "return 1", "0"));
+        var client = new CountingClient(World.Queue, link, "counter");
+
+        CountThrough(client, _ => Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED")));
+        AwaitOrder();
+        CountThrough(client, master => Assert.Equal("OK", Ask(master, "FAILOVER")));
+        AwaitOrder();
+        CountThrough(client, master => Terminate(master));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_client_of_the_router_reads_no_refusal_of_a_master_that_was_replaced_without_asking_it(bool hasQuorum)
+    {
+        Start(new() { HasQuorum = hasQuorum });
+        List<string> replies = [];
+        var link = Connect(Router);
+        for (var failover = 0; failover < 3; failover++)
+        {
+            var old = Master;
+            Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
+            for (var endMs = World.Queue.NowMs + 300; World.Queue.NowMs < endMs;)
+                replies.Add(Ask(link, "INCR", "counter"));
+            AwaitOrder();
+            Assert.NotEqual(old, Master);
+        }
+
+        Assert.DoesNotContain(replies, reply => reply.StartsWith("READONLY", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void With_a_quorum_a_failover_whose_replica_is_late_ends_without_a_new_master_and_can_be_ordered_again()
+    {
+        Start(new() { DownAfterMs = 5_000 });
+        var (master, replicas) = (Master, Replicas);
+        var client = new CountingClient(World.Queue, Connect(Router), "counter");
+
+        // Longer than the master holds writes back for its successor.
+        Pause(replicas);
+        World.Run(50);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
+        World.Run(2_000);
+        Resume(replicas);
+        World.Run(30_000);
+        Assert.Equal(master, Master);
+
+        CountThrough(client, _ => Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster")));
+    }
+
+    private void CountThrough(CountingClient client, Action<Host> replace)
+    {
+        var old = Master;
+        replace(old);
+        Await("another master", () => Master != old);
+        var before = client.Count;
+        Await("writes at the new master", () => client.Count > before + 20);
+    }
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Increments a key again and again on one connection, and expects the next number each time.</summary>
+internal sealed class CountingClient
+{
+    private const long PauseMs = 10;
+    private const long TimeoutMs = 30_000;
+
+    private readonly EventQueue _queue;
+    private readonly ClientLink _link;
+    private readonly string _key;
+    private long _count;
+    private string? _surprise;
+
+    public CountingClient(EventQueue queue, ClientLink link, string key)
+    {
+        (_queue, _link, _key) = (queue, link, key);
+        Increment();
+    }
+
+    /// <summary>How far it has counted. Fails the test if it got an error, a wrong number or a disconnect.</summary>
+    public long Count
+    {
+        get
+        {
+            Assert.True(_surprise is null, $"After {_count} increments of {_key}: {_surprise}");
+            return _count;
+        }
+    }
+
+    private void Increment()
+    {
+        if (_count > 0 && !_link.IsOpen)
+        {
+            _surprise = "a disconnect";
+            return;
+        }
+
+        _link.Call(["INCR", _key], TimeoutMs, reply =>
+        {
+            if (reply?.Text != $"{_count + 1}")
+            {
+                _surprise = reply?.ToString() ?? "no answer";
+                return;
+            }
+            _count++;
+            _queue.AfterMs(PauseMs, Increment);
+        });
+    }
+}

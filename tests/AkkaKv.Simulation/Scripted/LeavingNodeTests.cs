@@ -1,0 +1,45 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>One sentinel and two found shards of one node each, which are told to stop.</summary>
+public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_leaving_node_waits_for_sentinels_that_restart_and_then_gives_its_slots_away()
+    {
+        StartTwoShards();
+        var leaving = Node(2);
+
+        Kill(Sentinel);
+        Terminate(leaving);
+        AwaitLog(leaving, "No sentinel answers");
+        Restart(Sentinel);
+
+        AwaitLog(leaving, $"{leaving.Name} has stopped");
+        Await("all slots at the node that stays", () => OwnLine(Node(1)).EndsWith(" 0-16383", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Nodes_that_all_stop_do_not_wait_for_the_sentinels()
+    {
+        StartTwoShards();
+
+        Kill(Sentinel);
+        Terminate(Node(1), Node(2));
+
+        Await("the end of both", () => World.DataHosts.All(node => node.Process is null), timeoutMs: 15_000);
+        Assert.All(World.DataHosts, node => AwaitLog(node, $"{node.Name} has stopped"));
+    }
+
+    private void StartTwoShards()
+    {
+        string[] settings = ["nodes-per-shard=1"];
+        Launch(new() { Layout = Layout.FoundShards, Shards = 2, NodesPerShard = 1, Sentinels = 1, HasQuorum = false, DownAfterMs = 30_000, DataTuning = settings, SentinelTuning = settings });
+        Await("slots at both nodes", () => World.DataHosts.All(node => OwnLine(node).Split(' ').Length > 8));
+    }
+
+    /// <summary>What CLUSTER NODES says of the node itself; its slots begin with the ninth word.</summary>
+    private string OwnLine(Host node) => Ask(node, "CLUSTER", "NODES").Split('\n').FirstOrDefault(line => line.Contains("myself", StringComparison.Ordinal), "").TrimEnd();
+}

@@ -1,0 +1,99 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>What a cluster remembers of itself when disks are lost. It has one sentinel, so no other can tell it. The key <c>hello</c> is in slot 866.</summary>
+public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private static readonly ClusterOptions TwoShards = new() { Layout = Layout.DeclaredShards, Shards = 2, Sentinels = 1, HasQuorum = false, DownAfterMs = 30_000 };
+
+    [Fact]
+    public void A_sentinel_that_lost_its_disk_learns_the_slot_map_and_the_id_from_the_data_nodes_also_with_a_new_secret()
+    {
+        List<string> settings = ["sentinel.balance=off"];
+        Start(TwoShards with { NodesPerShard = 1, DataTuning = settings, SentinelTuning = settings });
+        var (first, second) = (Node(1), Node(2));
+        AwaitReply("OK", first, "SET", "hello", "kept");
+        var id = Info(first, "all", "cluster_id");
+        AwaitReply("OK", first, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "999", "NODE", Ask(second, "CLUSTER", "MYID"));
+        AwaitReply("kept", second, "GET", "hello");
+        Await("the deletion of the old copy", () => Ask(first, "CLUSTER", "COUNTKEYSINSLOT", "866") == "0");
+        Stop(Router, Sentinel, first, second);
+        Sentinel.Wipe();
+
+        settings.Add("cluster.secret=a-secret-that-is-new");
+        Restart(Sentinel, first);
+        AwaitLog(Sentinel, "too few data nodes of shard2 have confirmed");
+        Restart(second);
+
+        AwaitReply("kept", second, "GET", "hello");
+        AwaitRedirection(first, second);
+        Await("the same id at the sentinel", () => Info(Sentinel, "all", "cluster_id") == id);
+    }
+
+    [Fact]
+    public void A_failover_after_the_sentinel_lost_its_disk_reaches_nodes_that_remember_earlier_ones()
+    {
+        Start(TwoShards with { NodesPerShard = 2 });
+        var (first, second, bystander) = (Node(1), Node(2), Node(3));
+        AwaitReply("OK", first, "SET", "hello", "kept");
+        HandOver(first, second, bystander);
+        HandOver(second, first, bystander);
+        HandOver(first, second, bystander);
+
+        Stop(Sentinel);
+        Sentinel.Wipe();
+        Restart(Sentinel);
+        AwaitOrder();
+        Await("the sentinel names the master", () => MasterOf("shard1") == second);
+
+        HandOver(second, first, bystander);
+        AwaitReply("kept", first, "GET", "hello");
+    }
+
+    [Fact]
+    public void A_shard_that_begins_anew_is_not_mistaken_for_the_lost_one_that_had_failovers()
+    {
+        string[] settings = ["nodes-per-shard=2"];
+        Launch(TwoShards with { Layout = Layout.FoundShards, Shards = 1, NodesPerShard = 2, DataTuning = settings, SentinelTuning = settings });
+        var (first, second) = (Node(1), Node(2));
+        AwaitReply("OK", first, "SET", "hello", "lost");
+        AwaitClusterId();
+        HandOver(first, second, bystander: first);
+        Kill(first, second);
+        first.Wipe();
+        second.Wipe();
+
+        AwaitReply("OK", Sentinel, "SENTINEL", "REMOVE", "shard1");
+        Restart(first, second);
+
+        AwaitReply("OK", first, "SET", "hello", "anew");
+        AwaitRedirection(second, first);
+    }
+
+    [Fact]
+    public void A_sentinel_that_lost_its_disk_finds_a_shard_whose_master_lost_its_disk_too()
+    {
+        Start(new() { Layout = Layout.FoundShards, Sentinels = 1, DownAfterMs = 30_000 });
+        Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
+        var master = MasterOf("shard1");
+        Host[] all = [Sentinel, .. World.DataHosts];
+        Kill(all);
+        master.Wipe();
+        Sentinel.Wipe();
+
+        Restart(all);
+
+        Await("the key at a new master", () => World.DataHosts.Except([master]).Any(node => Ask(node, "GET", "hello") == "kept"));
+    }
+
+    private void HandOver(Host master, Host successor, Host bystander)
+    {
+        AwaitReply($"ip={successor.Address},port={Topology.DataPort},state=online", master, "INFO", "replication");
+        AwaitReply("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+        AwaitRedirection(bystander, successor);
+    }
+
+    private void AwaitRedirection(Host from, Host to) => AwaitReply($"MOVED 866 {to.Plan.DataAddress}", from, "GET", "hello");
+}

@@ -1,0 +1,34 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Slots move only between masters that serve their quorums.</summary>
+public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_master_that_has_lost_its_data_neither_gives_nor_takes_slots()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 10_000 });
+        var (first, second) = (Node(1), Node(4));
+        AwaitReply("OK", first, "SET", "hello", "1");
+        var (firstId, secondId) = (Ask(first, "CLUSTER", "MYID"), Ask(second, "CLUSTER", "MYID"));
+        Kill(first, Node(2));
+        Restart(first);
+        AwaitLog(first, "confirm this node as the master");
+        AwaitReply("cluster_slots_assigned:16384", first, "CLUSTER", "INFO");
+
+        // Slot 16383 has no keys, so nothing but the source's own check is written to the target.
+        Assert.Equal("OK", Ask(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "16383", "16383", "NODE", firstId));
+
+        // A move is accepted while the master still hopes to serve, and waits.
+        AwaitReply("does not serve", first, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", secondId);
+        Assert.Contains("does not serve", Ask(first, "CLUSTER", "LEAVE", "ON"));
+        Assert.DoesNotContain(Call(first, "CLUSTER", "GETSLOTMIGRATIONS").Items, move => Field(move, "state") == "success");
+        Await("the target's refusal", () => Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message").Contains("the target says", StringComparison.Ordinal));
+        Assert.Equal("connecting", Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
+    }
+
+    private static string Field(RespValue pairs, string name) => pairs.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
+}

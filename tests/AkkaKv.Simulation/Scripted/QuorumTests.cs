@@ -1,0 +1,87 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>What clients and operators are told when a shard's majority is missing or changes.</summary>
+public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void While_two_of_three_are_away_nothing_is_executed_and_with_one_of_them_it_goes_on()
+    {
+        Start(new());
+        var (master, replicas) = (Master, Replicas);
+        Assert.Equal("OK", Ask(master, "SET", "key", "before"));
+        Kill(replicas);
+
+        // It changes nothing, so nobody waits for it to be confirmed.
+        AwaitReply("NOREPLICAS", master, "DEL", "nothing");
+        Assert.Equal("before", Ask(master, "GET", "key"));
+        Assert.StartsWith("NOQUORUM", Ask(Sentinel, "SENTINEL", "CKQUORUM", "mymaster"));
+
+        Restart(replicas[0]);
+        AwaitReply("OK", master, "SET", "key", "after");
+    }
+
+    [Theory]
+    [InlineData("INCRBY", "UNKNOWNOUTCOME")]
+    [InlineData("SET", NoAnswer)]
+    public void A_transaction_that_no_majority_confirms_ends_the_connection_only_if_it_may_be_repeated(string command, string expected)
+    {
+        Start(new() { DataTuning = ["replication.quorum.reply-timeout=1s"] });
+        var client = Connect(Master);
+        Assert.Equal("OK", Ask(client, "MULTI"));
+        Assert.Equal("QUEUED", Ask(client, command, "counter", "1"));
+
+        Pause(Replicas);
+        var sentMs = World.Queue.NowMs;
+        Assert.StartsWith(expected, Ask(client, "EXEC"));
+        Assert.InRange(World.Queue.NowMs - sentMs, 0, 3_000);
+    }
+
+    [Fact]
+    public void Members_are_changed_while_everything_runs_and_the_next_start_has_the_same()
+    {
+        Start(new() { NodesPerShard = 4 });
+        var (master, replicas) = (Master, Replicas);
+        var members = string.Join(' ', World.DataHosts.Except([replicas[0]]).Select(node => node.Plan.DataAddress));
+        AwaitPresent("4/4");
+        foreach (var (nodes, reason) in ((string, string)[])
+            [("a:1 b:1", "at least 3 data nodes must count"), ("a:1 b:1 here", "'here' is not host:port"), ("a:1 b:1 a:1", "a:1 is there twice"), ("", "a quorum is turned off by")])
+        {
+            Assert.Contains(reason, Ask(master, "CONFIG", "SET", "quorum-nodes", nodes));
+        }
+
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "quorum-nodes", members));
+        AwaitPresent("3/3");
+        Assert.Equal("OK", Ask(Router, "CONFIG", "REWRITE"));
+
+        // Of four nodes two would not be enough.
+        Kill(replicas[..2]);
+        Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
+        AwaitPresent("2/3");
+        Restart(replicas[1]);
+        AwaitPresent("3/3");
+        Assert.Equal(members, Call(replicas[1], "CONFIG", "GET", "quorum-nodes")[1].Text);
+
+        void AwaitPresent(string count) => Await($"{count} members", () => Info(master, "replication", "quorum_nodes_present") == count);
+    }
+
+    [Fact]
+    public void With_found_shards_a_lost_member_is_replaced_by_a_node_that_is_left_over()
+    {
+        Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=3s"] });
+        Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
+        var (lost, spare) = (MasterOf("shard1"), Node(4));
+        spare.IsWanted = true;
+        spare.Start();
+        AwaitOrder();
+
+        Kill(lost);
+
+        Await("the spare node as a member", () => MasterOf("shard1") is var master
+            && Info(master, "replication", "quorum_nodes_present") == "3/3"
+            && Info(master, "replication", "quorum_standing").Contains(spare.Plan.DataAddress, StringComparison.Ordinal));
+        Assert.Equal("value", Ask(Router, "GET", "key"));
+    }
+}

@@ -1,0 +1,174 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
+using AkkaKv.Slots;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>
+/// A test that takes a simulated cluster through fixed steps, for what random worlds do not assert: a particular reply, log line or file. Time passes only inside the
+/// methods that wait. A failed test shows the end of its trace.
+/// </summary>
+public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
+{
+    private protected const string NoAnswer = "no answer";
+
+    private const ulong Seed = 1;
+    private const long PatienceMs = 90_000;
+    private const long ReplyMaxMs = 30_000;
+    private const long LookEveryMs = 50;
+    private const int ShownLinesMax = 200;
+
+    private readonly List<(Host Host, string Line)> _log = [];
+    private ClusterWorld? _world;
+
+    private protected ClusterWorld World => _world ?? throw new InvalidOperationException("The cluster is not started.");
+
+    private protected Host Router => World.Hosts.First(host => host.HasRouter);
+
+    private protected Host Sentinel => World.SentinelHosts.First();
+
+    /// <summary>The master that the first sentinel names, in a cluster without shards.</summary>
+    private protected Host Master => MasterOf(Topology.SingleMasterName);
+
+    private protected Host[] Replicas => [.. World.DataHosts.Except([Master])];
+
+    public void Dispose()
+    {
+        output.WriteLine(string.Join('\n', _world?.Trace.Lines.TakeLast(ShownLinesMax) ?? []));
+        _world?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>Starts the processes, and waits until the cluster is in order.</summary>
+    private protected void Start(ClusterOptions options)
+    {
+        Launch(options);
+        AwaitOrder();
+        AwaitClusterId();
+    }
+
+    /// <summary>Starts the processes.</summary>
+    private protected void Launch(ClusterOptions options)
+    {
+        _world = new ClusterWorld(options, new SimulationRandom(Seed), TraceLevel.Events);
+        _world.Logged += (host, line) => _log.Add((host, line));
+        _world.Start();
+    }
+
+    /// <summary>A data node, counted from 1.</summary>
+    private protected Host Node(int number) => World.Hosts.Where(host => host.HasData).ElementAt(number - 1);
+
+    private protected Host MasterOf(string name)
+    {
+        var address = Call(Sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)[0].Text;
+        return World.Hosts.Single(host => host.Address == address);
+    }
+
+    private protected ClientLink Connect(Host host) =>
+        World.Cli.Connect(host, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort);
+
+    /// <summary>The reply to a command on a connection of its own.</summary>
+    private protected RespValue Call(Host host, params string[] command) =>
+        TryCall(host, command) ?? throw new TimeoutException($"{host} does not answer {string.Join(' ', command)}");
+
+    /// <summary>The text of that reply, or <see cref="NoAnswer"/>.</summary>
+    private protected string Ask(Host host, params string[] command) => TryCall(host, command)?.Text ?? NoAnswer;
+
+    private protected string Ask(ClientLink link, params string[] command) => TryCall(link, command)?.Text ?? NoAnswer;
+
+    /// <summary>A field of INFO; empty if it is missing.</summary>
+    private protected string Info(Host host, string section, string field) =>
+        Ask(host, "INFO", section).Split("\r\n").FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..] ?? "";
+
+    private protected void Await(string what, Func<bool> isDone, long timeoutMs = PatienceMs)
+    {
+        for (var endMs = World.Queue.NowMs + timeoutMs; !isDone(); World.Run(LookEveryMs))
+            Assert.True(World.Queue.NowMs < endMs, $"{what}: not within {timeoutMs} ms");
+    }
+
+    /// <summary>Repeats a command until its reply contains the text.</summary>
+    private protected void AwaitReply(string expected, Host host, params string[] command) =>
+        Await($"'{expected}' from {host} for {string.Join(' ', command)}", () => Ask(host, command).Contains(expected, StringComparison.Ordinal));
+
+    private protected void AwaitLog(Host host, string text) =>
+        Await($"'{text}' in the log of {host}", () => _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal)));
+
+    private protected void AwaitOrder() => Assert.Null(new Convergence(World).Await(PatienceMs));
+
+    /// <summary>A handover fails between a node that has learned the id and one that has not.</summary>
+    private protected void AwaitClusterId() =>
+        Await("the cluster id at all data nodes", () => World.DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
+
+    /// <summary>SIGKILL. The processes stay down until <see cref="Restart"/>.</summary>
+    private protected static void Kill(params Host[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            host.HoldDown();
+            host.Kill();
+        }
+    }
+
+    /// <summary>SIGTERM. The processes stay down until <see cref="Restart"/>.</summary>
+    private protected static void Terminate(params Host[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            host.HoldDown();
+            host.Terminate();
+        }
+    }
+
+    /// <summary><see cref="Terminate"/>, and waits for their end.</summary>
+    private protected void Stop(params Host[] hosts)
+    {
+        Terminate(hosts);
+        Await("the end of the processes", () => hosts.All(host => host.Process is null));
+    }
+
+    private protected static void Restart(params Host[] hosts) => Array.ForEach(hosts, host => host.Release());
+
+    /// <summary>SIGSTOP.</summary>
+    private protected static void Pause(params Host[] hosts) => Array.ForEach(hosts, host => host.Process!.Life.Pause());
+
+    /// <summary>SIGCONT.</summary>
+    private protected void Resume(params Host[] hosts) => Array.ForEach(hosts, host => host.Process!.Life.Resume(World.Random));
+
+    private protected static string PathOf(Host host, string name) => $"/data/{host.Name}/{name}";
+
+    /// <summary>A file's bytes, one character each; empty if there is none.</summary>
+    private protected static string ReadFile(Host host, string path) =>
+        Encoding.Latin1.GetString(host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == path)?.Bytes ?? []);
+
+    private protected static void WriteFile(Host host, string path, string text)
+    {
+        using var file = host.Disk.Mount().Open(path, FileMode.Create, FileAccess.Write);
+        file.Write(Encoding.Latin1.GetBytes(text), offset: 0);
+    }
+
+    /// <summary>The files that a node has put aside.</summary>
+    private protected static string[] KeptFiles(Host host) =>
+        [.. host.Disk.Files.Select(file => file.Path).Where(path => path.StartsWith(PathOf(host, "kept/"), StringComparison.Ordinal))];
+
+    private RespValue? TryCall(Host host, string[] command)
+    {
+        var link = Connect(host);
+        var reply = TryCall(link, command);
+        link.Close();
+        return reply;
+    }
+
+    private RespValue? TryCall(ClientLink link, string[] command)
+    {
+        var (isDone, answer) = (false, (RespValue?)null);
+        link.Call(command, ReplyMaxMs, reply => (isDone, answer) = (true, reply));
+        while (!isDone)
+            World.Run(1);
+        return answer;
+    }
+}
