@@ -15,7 +15,7 @@ Task("Build")
 });
 
 Task("Test")
-    .Description("Every test of the solution. Tests whose real peers are missing say so and are skipped.")
+    .Description("Unit tests, the simulator, hosting, and real processes once for each topology.")
     .IsDependentOn("Build")
     .Does(() => RunTests(solution));
 
@@ -48,17 +48,26 @@ Task("Fuzz")
     .Does(() => RunProof($"fuzz --minutes {Argument("minutes", "5")}" + (HasArgument("seed") ? $" --seed {Argument<string>("seed")}" : "")));
 
 Task("EndToEnd")
-    .Description("Real processes and real clients.")
+    .Description("All tests with real processes and real clients. Tests whose real peers are missing say so and are skipped.")
     .IsDependentOn("Build")
-    .Does(() => RunTests("tests/AkkaKv.EndToEnd.Tests"));
+    .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
+
+Task("Differential")
+    .Description("Random commands and redis.conf files against redis-server; --seeds=N for each group of commands, --files=N.")
+    .IsDependentOn("Build")
+    .Does(() =>
+{
+    RunEndToEnd("Differential", ("DIFFERENTIAL_SEEDS", Argument("seeds", "20")));
+    RunEndToEnd("RandomRedisConf", ("REDIS_CONF_SEEDS", Argument("files", "200")));
+});
 
 Task("Libraries")
     .Description("Client libraries of five languages at work while masters change and slots move. Each part needs the whole machine.")
     .IsDependentOn("Build")
     .Does(() =>
 {
-    RunEndToEnd("LibrariesAtWork", "LIBRARIES_AT_WORK", "1");
-    RunEndToEnd("LibrariesOfShards", "LIBRARIES_AT_WORK", "1");
+    RunEndToEnd("LibrariesAtWork", ("LIBRARIES_AT_WORK", "1"));
+    RunEndToEnd("LibrariesOfShards", ("LIBRARIES_AT_WORK", "1"));
 });
 
 Task("Upgrade")
@@ -68,7 +77,7 @@ Task("Upgrade")
 {
     var code = StartProcess("bash", new ProcessSettings { Arguments = "tests/build-released" });
     if (code != 0) throw new CakeException($"tests/build-released failed (exit code {code}).");
-    RunEndToEnd("RollingUpgrade", "RELEASED_PROGRAM", MakeAbsolute(artifacts + File("released/akkakv")).FullPath);
+    RunEndToEnd("RollingUpgrade", ("RELEASED_PROGRAM", MakeAbsolute(artifacts + File("released/akkakv")).FullPath));
 });
 
 Task("Bench")
@@ -109,12 +118,12 @@ Task("Docker")
 
 string PassOn(params string[] names) => string.Join(" ", names.Where(name => HasArgument(name)).Select(name => $"--{name} \"{Argument<string>(name)}\""));
 
-void RunEndToEnd(string tests, string variable, string value) => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings
+void RunEndToEnd(string tests, params (string Name, string Value)[] variables) => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings
 {
     Configuration = configuration,
     NoBuild = true,
     Filter = $"FullyQualifiedName~{tests}",
-    EnvironmentVariables = { [variable] = value },
+    EnvironmentVariables = variables.ToDictionary(variable => variable.Name, variable => variable.Value),
 });
 
 void RunBenchmarks(string arguments) =>
