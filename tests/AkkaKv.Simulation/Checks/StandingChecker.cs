@@ -10,7 +10,7 @@ using AkkaKv.Simulation.Links;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// A member of a quorum tells the truth about its data. If it says that it has lost nothing, it has all that it confirmed; and it doubts its files only if something has happened to them.
+/// A member of a quorum tells the truth about its data. If it says that it has lost nothing, it has all that it confirmed, undamaged; and it doubts its files only if something has happened to them.
 /// </summary>
 /// <remarks>A false word loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the words themselves are checked, in logs and on the wire.</remarks>
 internal sealed partial class StandingChecker
@@ -34,6 +34,7 @@ internal sealed partial class StandingChecker
             return;
         var checker = new StandingChecker(world, budget);
         world.Starting += checker.OnStarting;
+        world.Damaged += host => checker._byAddress[host.Address].DamagedInBoot = host.Disk.BootId;
         world.Logged += checker.OnLogged;
         world.Fabric.Sent += checker.OnSent;
     }
@@ -54,6 +55,8 @@ internal sealed partial class StandingChecker
         if (start["offset"].Success)
         {
             var offset = long.Parse(start["offset"].Value, CultureInfo.InvariantCulture);
+            if (member.DamagedInBoot == host.Disk.BootId)
+                _world.Fail("standing", $"{member.Name} has loaded a damaged file, and says that it has lost nothing");
             Vouches(member, "its log", offset, member.ConfirmedBeforeStart);
             member.Confirmed = Math.Max(member.Confirmed, offset);
         }
@@ -64,7 +67,7 @@ internal sealed partial class StandingChecker
             member.Confirmed = 0;
         }
 
-        (member.ConfirmedBeforeStart, member.HasItsLastFiles) = (0, false);
+        (member.ConfirmedBeforeStart, member.HasItsLastFiles, member.DamagedInBoot) = (0, false, null);
     }
 
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
@@ -117,5 +120,8 @@ internal sealed partial class StandingChecker
 
         /// <summary>Its last process recorded that the files have everything, and no fault has touched them.</summary>
         public bool HasItsLastFiles { get; set; }
+
+        /// <summary>The boot id of its machine when its files were damaged; null: they were not. A power cut can undo the damage.</summary>
+        public string? DamagedInBoot { get; set; }
     }
 }

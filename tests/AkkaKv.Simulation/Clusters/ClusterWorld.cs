@@ -48,6 +48,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>A process has logged a line.</summary>
     public event Action<Host, string>? Logged;
 
+    /// <summary>A fault has changed data in a file that a node will load at its next start.</summary>
+    public event Action<Host>? Damaged;
+
     /// <summary>A process is about to start.</summary>
     public event Action<Host>? Starting;
 
@@ -133,6 +136,8 @@ internal sealed class ClusterWorld : IDisposable
         Trace.Note(host.Name, $"| {line}");
         Logged?.Invoke(host, line);
     }
+
+    public void OnDamaged(Host host) => Damaged?.Invoke(host);
 
     public void OnStarting(Host host) => Starting?.Invoke(host);
 

@@ -82,7 +82,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         CrashIfDue();
     }
 
-    /// <summary>Flips one bit in one of the files whose paths pass the filter. Returns where, or null if they are all empty.</summary>
+    /// <summary>Syncs one of the files whose paths pass the filter, and flips a bit in it. Returns where, or null if they are all empty.</summary>
     public (string Path, long Offset)? FlipBit(Func<string, bool> filter)
     {
         var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
@@ -92,6 +92,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         // Most bytes are in the largest file, but the small ones have formats of their own.
         var (path, file) = random.Chance(0.5) ? files.MaxBy(found => found.File.Length) : random.Pick(files);
         var offset = (int)random.Between(0, file.Length - 1);
+        file.Sync();
         file.FlipBit(offset, (int)random.Between(0, 7));
         return (path, offset);
     }

@@ -14,20 +14,21 @@ internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> st
     private const long LookEveryMs = 250;
     private const long DowntimeMaxMs = 500;
 
-    private static readonly string[] Troubles = ["full-disk", "full-disk", "failing-writes", "failing-fsyncs", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename", "crash-in-write"];
-    private static readonly string[] Changes = ["terminate", "terminate", "terminate", "fall-behind", "fall-behind", "fall-behind", "kill", "sentinel-failover", "sentinel-failover", "save", "rewrite"];
+    private static readonly string[] Troubles = ["full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename", "crash-in-write"];
+    private static readonly string[] Changes = ["terminate", "terminate", "fall-behind", "fall-behind", "sentinel-failover", "save", "rewrite"];
     private static readonly string[] Crashes = ["kill", "kill", "power-cut", "power-cut", "power-cut", "kill-group", "power-cut-group"];
 
     private Action? _repairDisk;
 
     private static bool Begin(FaultScene scene, Host host)
     {
-        if (host.HasRouter)
+        // Faults that overlap at one host would mostly find its process down.
+        if (scene.Pick(scene.GroupOf(host).Where(member => member is { HasRouter: false, IsServing: true } && !scene.Budget.IsSuspect(member))) is not { } victim)
             return false;
         var random = scene.Random;
-        var steps = Enumerable.Range(0, random.Pick(1, 1, 2)).Select(_ => random.Pick(Changes)).ToList();
-        steps.Insert((int)random.Between(0, steps.Count), random.Pick(Troubles));
-        new FaultChain(scene, scene.Pick(scene.GroupOf(host))!, new Queue<string>(steps)).Step();
+        var steps = Enumerable.Range(0, random.Pick(0, 1, 1, 1, 2)).Select(_ => scene.PickFault(Changes)).ToList();
+        steps.Insert((int)random.Between(0, steps.Count), scene.PickFault(Troubles));
+        new FaultChain(scene, victim, new Queue<string>(steps)).Step();
         return true;
     }
 

@@ -16,6 +16,9 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
 
     public LossBudget Budget => budget;
 
+    /// <summary>The names of the faults that this world has drawn.</summary>
+    public IReadOnlyList<string> OwnFaults { get; init; } = [];
+
     /// <summary>Short durations are as likely as long ones, on a logarithmic scale.</summary>
     public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
 
@@ -87,6 +90,9 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
     /// <summary>One of the items; null if there is none.</summary>
     public T? Pick<T>(IEnumerable<T> items)
         where T : class => items.ToList() is { Count: > 0 } list ? list[(int)random.Between(0, list.Count - 1)] : null;
+
+    /// <summary>One of several faults, mostly one of <see cref="OwnFaults"/>.</summary>
+    public string PickFault(string[] names) => (random.Chance(0.8) ? Pick(names.Intersect(OwnFaults)) : null) ?? random.Pick(names);
 
     /// <summary>The hosts that fail together with one: its shard, or all sentinels, or all routers.</summary>
     public List<Host> GroupOf(Host host) =>

@@ -29,14 +29,16 @@ internal sealed class FaultSchedule
     public FaultSchedule(ClusterWorld world, SimulationRandom random, IReadOnlyList<string>? only = null)
     {
         (_world, _random) = (world, random);
-        var share = random.Pick(0.08, 0.15, 0.3);
+
+        // A world has some twenty strikes, so with more than a handful of kinds each would happen only once.
+        var share = random.Pick(0.05, 0.08, 0.14);
         var fitting = Known.Where(kind => kind.Fits(world.Options)).ToList();
         _kinds = [.. fitting.Where(kind => only?.Contains(kind.Name) ?? random.Chance(Math.Max(share, kind.ChanceMin)))];
         if (only is null)
             _kinds.Add(ProcessFaults.All[0]);
         (_periodMaxMs, _burstMax, _triggerChance) = (random.Pick(1_500, 4_000, 8_000), random.Pick(1, 2, 4), random.Pick(0, 0.02, 0.1));
         Budget = new LossBudget(world, isReckless: random.Chance(0.3));
-        _scene = new FaultScene(world, random, Budget, random.Pick(1_500, 5_000, 12_000));
+        _scene = new FaultScene(world, random, Budget, random.Pick(1_500, 5_000, 12_000)) { OwnFaults = [.. _kinds.Select(kind => kind.Name)] };
         world.Logged += (host, _) => OnLogged(host);
     }
 

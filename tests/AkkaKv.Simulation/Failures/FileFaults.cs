@@ -1,3 +1,5 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
 
@@ -8,7 +10,7 @@ internal static class FileFaults
 {
     public static readonly Fault[] All =
     [
-        new("flip-bit", (scene, host) => Damage(scene, host, () => host.Disk.FlipBit(IsDataFile)?.ToString())) { Fits = options => options.HasQuorum },
+        new("flip-bit", FlipBit) { Fits = options => options.HasQuorum },
         new("zero-end", ZeroEnd) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
         new("older-copy", GoBackToCopy) { Fits = options => options.HasQuorum },
         new("restore-one-node", BackupRestore.RestoreOneNode) { Fits = BackupRestore.Fits },
@@ -19,21 +21,48 @@ internal static class FileFaults
         (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
         && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
 
-    /// <summary>Kills a node and damages its files. The delegate returns where, for the trace.</summary>
+    private static bool FlipBit(FaultScene scene, Host host) => Damage(scene, host, () =>
+    {
+        if (host.Disk.FlipBit(IsDataFile) is not var (path, offset))
+            return null;
+        scene.World.Trace.Note(host.Name, $"has a flipped bit in {path} at offset {offset}");
+
+        // A flip in an annotation may change no data.
+        var before = host.Disk.Mount().ReadAllBytes(path).AsSpan(0, (int)offset);
+        return before[(before.LastIndexOf((byte)'\n') + 1)..] is [] or [(byte)'#', ..] ? null : path;
+    });
+
+    /// <summary>Across a restart of the machine such zeros look like an interrupted write, so the node must have served since the last one, and they do not outlast the next.</summary>
+    private static bool ZeroEnd(FaultScene scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
+    {
+        var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));
+        scene.World.Trace.Note(host.Name, $"has zeros at the end of {path ?? "no file"}");
+        return path;
+    });
+
+    /// <summary>Kills a node and damages its files. The delegate returns the file in which it has changed data, or null.</summary>
     private static bool Damage(FaultScene scene, Host host, Func<string?> damage)
     {
+        var wasSound = IsSound(scene, host);
         if (!host.HasData || !scene.Budget.TrySpend(host))
             return false;
         scene.HoldDown(host);
         host.Kill();
-        scene.World.Trace.Note(host.Name, $"has damage in {damage() ?? "no file"}");
+        var loaded = wasSound ? ListAppendOnlyFiles(host) : [];
+        if (damage() is { } path && loaded.Contains(path))
+            scene.World.OnDamaged(host);
         return true;
     }
 
-    /// <summary>Across a restart of the machine such zeros look like an interrupted write, so the node must have served since the last one, and they do not outlast the next.</summary>
-    private static bool ZeroEnd(FaultScene scene, Host host) =>
-        !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true }
-        && Damage(scene, host, () => host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096)));
+    /// <summary>Whether a node is at work with its files, which then have no torn end and no earlier damage.</summary>
+    private static bool IsSound(FaultScene scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
+
+    private static List<string> ListAppendOnlyFiles(Host host)
+    {
+        var (disk, directory) = (host.Disk.Mount(), $"{host.Directory}/appendonlydir");
+        var manifest = $"{directory}/appendonly.aof.manifest";
+        return disk.FileExists(manifest) ? [.. AofManifest.Parse(disk.ReadAllBytes(manifest)).Loaded.Select(file => $"{directory}/{file.Name}")] : [];
+    }
 
     /// <summary>A volume is restored from a snapshot, and the operator deletes <c>quorum.json</c> as the manual says.</summary>
     private static bool GoBackToCopy(FaultScene scene, Host host)
