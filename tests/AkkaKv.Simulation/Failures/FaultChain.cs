@@ -4,58 +4,74 @@ namespace AkkaKv.Simulation.Failures;
 
 /// <summary>
 /// Several faults at one host, one after the other: its disk misbehaves, things happen that make it write its files, and then it crashes. A disk's fault matters only when something is written,
-/// and shows only after a restart, so independent faults seldom get that far.
+/// and shows only after a restart, so independent faults seldom get that far. When a chain ends, the next one begins.
 /// </summary>
 internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> steps)
 {
-    public static readonly Fault[] All = [new("disk-chain", Begin) { ChanceMin = 0.35 }];
+    public static readonly Fault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];
 
-    private const long PauseMaxMs = 4_000;
-    private const long LookEveryMs = 250;
+    private const long PauseMaxMs = 3_000;
+    private const long LookEveryMs = 200;
     private const long DowntimeMaxMs = 500;
+
+    /// <summary>The time that a fault gets to show in the victim's INFO.</summary>
+    private const long EffectMs = 800;
 
     private static readonly string[] Troubles = ["full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename", "crash-in-write"];
     private static readonly string[] Changes = ["terminate", "terminate", "fall-behind", "fall-behind", "sentinel-failover", "save", "rewrite"];
-    private static readonly string[] Crashes = ["kill", "kill", "power-cut", "power-cut", "power-cut", "kill-group", "power-cut-group"];
+    private static readonly string[] Crashes = ["kill", "kill", "kill", "power-cut", "power-cut", "power-cut", "power-cut", "kill-group", "power-cut-group"];
 
     private Action? _repairDisk;
 
-    private static bool Begin(FaultScene scene, Host host)
+    private static bool PlanNext(FaultScene scene)
     {
-        // Faults that overlap at one host would mostly find its process down.
-        if (scene.Pick(scene.GroupOf(host).Where(member => member is { HasRouter: false, IsServing: true } && !scene.Budget.IsSuspect(member))) is not { } victim)
-            return false;
-        var random = scene.Random;
-        var steps = Enumerable.Range(0, random.Pick(0, 1, 1, 1, 2)).Select(_ => scene.PickFault(Changes)).ToList();
+        scene.Later(scene.Random.Between(LookEveryMs, 1_000), () => Begin(scene));
+        return true;
+    }
+
+    private static void Begin(FaultScene scene)
+    {
+        var (world, random) = (scene.World, scene.Random);
+        var candidates = random.Chance(0.9) ? world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsAtWork: true }) : world.SentinelHosts.Where(sentinel => sentinel.IsServing);
+        if (scene.Pick(candidates) is not { } victim)
+        {
+            PlanNext(scene);
+            return;
+        }
+
+        var steps = Enumerable.Range(0, random.Pick(0, 1, 1, 1, 1, 2)).Select(_ => scene.PickFault(Changes)).ToList();
         steps.Insert((int)random.Between(0, steps.Count), scene.PickFault(Troubles));
         new FaultChain(scene, victim, new Queue<string>(steps)).Step();
-        return true;
     }
 
     private void Step()
     {
         if (!steps.TryDequeue(out var name))
         {
-            Crash();
+            scene.Lasting(0, DowntimeMaxMs, () => scene.Cause(scene.Random.Pick(Crashes), victim));
+            End();
             return;
         }
 
-        var (isTrouble, lengthMaxMs) = (Troubles.Contains(name), (steps.Count + 1) * PauseMaxMs);
-        if (isTrouble)
-            _repairDisk = scene.Lasting(lengthMaxMs, lengthMaxMs, () => scene.Cause(name, victim));
-        else
-            scene.Lasting(0, DowntimeMaxMs, () => scene.Cause(name, victim));
-
         // The next step comes in the middle of this one, or when the victim has got over it. Before the crash it should have worked for a while.
-        if (steps.Count > 0 && scene.Random.Chance(isTrouble || _repairDisk is null ? 0.8 : 0.3))
-            scene.Later(scene.Random.Between(0, 1_000), Step);
+        var isTrouble = Troubles.Contains(name);
+        var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
+        var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;
+        var durationMs = isTrouble ? (steps.Count + 1) * PauseMaxMs : gapMs;
+        var hasHappened = false;
+        var repair = scene.Lasting(durationMs, durationMs + DowntimeMaxMs, () => hasHappened = scene.Cause(name, victim));
+        if (isTrouble)
+            _repairDisk = repair;
+        if (isTrouble && !hasHappened)
+            End();
+        else if (overlaps || !hasHappened)
+            scene.Later(gapMs, Step);
         else
             AwaitWork(scene.World.Queue.NowMs);
     }
 
     private void AwaitWork(long sinceMs) => scene.Later(LookEveryMs, () =>
     {
-        const long EffectMs = 1_200;
         var isAtWork = scene.World.Monitoring.InfoOf(victim) is { IsAtWork: true } info && info.AskedAtMs > sinceMs + EffectMs;
         if (isAtWork || scene.World.Queue.NowMs - sinceMs >= PauseMaxMs - LookEveryMs)
             Step();
@@ -63,9 +79,10 @@ internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> st
             AwaitWork(sinceMs);
     });
 
-    private void Crash()
+    /// <summary>The disk works again before the victim's next start, or only after it.</summary>
+    private void End()
     {
-        scene.Lasting(0, 4 * DowntimeMaxMs, () => scene.Cause(scene.Random.Pick(Crashes), victim));
-        scene.Later(scene.Random.Between(0, scene.Random.Pick(10, 2_000)), _repairDisk!);
+        scene.Later(scene.Random.Between(0, scene.Random.Pick(10, 1_000)), _repairDisk!);
+        PlanNext(scene);
     }
 }
