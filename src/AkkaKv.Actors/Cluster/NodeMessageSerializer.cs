@@ -144,7 +144,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Port);
                 writer.Write(m.ConfigEpoch);
                 break;
-            case SentinelViewAsked or SlotMapAsked:
+            case SentinelViewAsked m:
+                writer.Write(m.OutlookVersion);
+                break;
+            case SlotMapAsked:
                 break;
             case SentinelView m:
                 WriteCompressed(writer, Encoding.UTF8.GetBytes(m.Json));
@@ -253,7 +256,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             },
             AtWorkManifest => new KeyspaceAtWork(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()),
-            ViewAskedManifest => new SentinelViewAsked(),
+            ViewAskedManifest => new SentinelViewAsked { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new MasterLeaves(reader.ReadString()),
             MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },

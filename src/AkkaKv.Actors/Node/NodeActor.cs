@@ -7,6 +7,7 @@ using AkkaKv.Node;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
 using AkkaKv.Node.Peers;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -20,6 +21,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly ILog _log = Context.GetActorLog().AsLog();
     private readonly IMembership _membership = Context.GetMembership();
     private readonly ClusterNodes _members = new();
+    private readonly HyperionWarmUp _hyperion = new(Context.System, Context.GetMachine().Workers, Context.GetActorLog().AsLog());
     private readonly NodeAnnouncement _self;
     private readonly IActorRef _keyspace;
     private readonly IActorRef _sentinel;
@@ -75,7 +77,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<ShareAsked>(OnShareAsked);
         Receive<QuorumNodesTold>(told => _keyspace.Tell(told, Sender));
         Receive<AskSentinels>(_ => OnAskSentinels());
-        Receive<SentinelViewAsked>(_ => OnViewAsked());
+        Receive<SentinelViewAsked>(OnViewAsked);
     }
 
     /// <inheritdoc/>
@@ -256,12 +258,13 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         List<ICanTell> sentinels = [.. _members.With(RoleNames.Sentinel).Select(node => _membership.At(_links.AddressOf(node), ActorNames.Node))];
         if (!_sentinel.IsNobody())
             sentinels.Add(Self);
-        Context.ActorOf(SentinelViewsActor.Props(sentinels, Sender));
+        var question = new SentinelViewAsked { OutlookVersion = _hyperion.TryUse() ? SentinelOutlook.Version : 0 };
+        Context.ActorOf(SentinelViewsActor.Props(sentinels, question, Sender));
     }
 
-    private void OnViewAsked()
+    private void OnViewAsked(SentinelViewAsked question)
     {
         if (!_sentinel.IsNobody())
-            _ = NodeInspector.TellViewAsync(_sentinel, Sender);
+            _ = NodeInspector.TellViewAsync(_sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse());
     }
 }

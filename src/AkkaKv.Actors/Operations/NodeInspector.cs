@@ -31,11 +31,16 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     }
 
     /// <summary>Tells somebody what a sentinel sees, if it answers.</summary>
-    public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker)
+    /// <param name="sentinel">The sentinel.</param>
+    /// <param name="asker">Who wants to know.</param>
+    /// <param name="byHyperion">Whether it gets the records themselves, and not their JSON.</param>
+    public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion)
     {
         var report = await new NodeInspector(ActorRefs.Nobody, sentinel, ActorRefs.Nobody).InspectAsync().ConfigureAwait(false);
-        if (report.Sentinel is { } seen)
-            asker.Tell(SentinelViewWriter.Write(seen, DateTimeOffset.UtcNow), ActorRefs.NoSender);
+        if (report.Sentinel is not { } seen)
+            return;
+        var outlook = SentinelOutlook.Of(seen, DateTimeOffset.UtcNow);
+        asker.Tell(byHyperion ? outlook : SentinelViewWriter.Write(outlook), ActorRefs.NoSender);
     }
 
     private static RoleSet SilentIf(bool isMissing, IActorRef actor, RoleSet role) => isMissing && !actor.IsNobody() ? role : RoleSet.None;

@@ -19,7 +19,7 @@ public sealed class NodeQueries(RunningNode node)
     {
         var member = node.Actors.Node;
         if (member.IsNobody())
-            return (await InspectAsync().ConfigureAwait(false)).Sentinel is { } alone ? [SentinelViewWriter.Write(alone, DateTimeOffset.UtcNow).Json] : [];
+            return (await InspectAsync().ConfigureAwait(false)).Sentinel is { } alone ? [SentinelViewWriter.Write(SentinelOutlook.Of(alone, DateTimeOffset.UtcNow)).Json] : [];
         try
         {
             var answer = await member.Ask<SentinelViews>(AskSentinels.Instance, ViewTimeout).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 
@@ -21,12 +22,15 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 
     private readonly List<SentinelView> _views = [];
     private readonly IReadOnlyList<ICanTell> _sentinels;
+    private readonly SentinelViewAsked _question;
     private readonly IActorRef _asker;
 
-    public SentinelViewsActor(IReadOnlyList<ICanTell> sentinels, IActorRef asker)
+    public SentinelViewsActor(IReadOnlyList<ICanTell> sentinels, SentinelViewAsked question, IActorRef asker)
     {
         _sentinels = sentinels;
+        _question = question;
         _asker = asker;
+        Receive<SentinelOutlook>(outlook => OnView(SentinelViewWriter.Write(outlook)));
         Receive<SentinelView>(OnView);
         Receive<TimeIsOver>(_ => Finish());
     }
@@ -36,15 +40,17 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 
     /// <summary>How to make one.</summary>
     /// <param name="sentinels">The voices of the sentinels' nodes.</param>
+    /// <param name="question">What they are asked.</param>
     /// <param name="asker">Who wants to know.</param>
-    public static Props Props(IReadOnlyList<ICanTell> sentinels, IActorRef asker) => Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, asker));
+    public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewAsked question, IActorRef asker) =>
+        Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, question, asker));
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
         Timers.StartSingleTimer(nameof(TimeIsOver), TimeIsOver.Instance, _sentinels.Count == 0 ? TimeSpan.Zero : Patience);
         foreach (var sentinel in _sentinels)
-            sentinel.Tell(new SentinelViewAsked(), Self);
+            sentinel.Tell(_question, Self);
     }
 
     private void OnView(SentinelView view)

@@ -137,10 +137,14 @@ public sealed record MasterLeaves(string MasterName) : NodeMessage;
 /// <param name="ConfigEpoch">The epoch of the failover that made it the master; the larger one is the newer.</param>
 public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : NodeMessage;
 
-/// <summary>Asks a sentinel's node for its <see cref="SentinelView"/>.</summary>
-public sealed record SentinelViewAsked : NodeMessage;
+/// <summary>Asks a sentinel's node what it sees. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
+public sealed record SentinelViewAsked : NodeMessage
+{
+    /// <summary>The <see cref="Operations.SentinelOutlook.Version"/> that the asker reads; 0: none. Earlier versions pass over the field.</summary>
+    public int OutlookVersion { get; init; }
+}
 
-/// <summary>What a sentinel sees, for the page that any node of the cluster shows.</summary>
+/// <summary>What a sentinel sees, in the form that every version reads.</summary>
 /// <param name="Json">A JSON object: its masters and its latest events.</param>
 public sealed record SentinelView(string Json) : NodeMessage;
 

@@ -28,6 +28,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new SlotMapAsked(),
         new SlotMapRecalled(SlotMap.Even(["shard1", "shard2"])),
         new SentinelViewAsked(),
+        new SentinelViewAsked { OutlookVersion = 1 },
         new SentinelView("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelView(new string(' ', 300_000)),
         new MembershipAsked(-5) { IsStranger = true },
@@ -65,6 +66,10 @@ public sealed class NodeMessageSerializerTests : IDisposable
         Assert.Equal(announcement with { Roles = back.Roles }, back);
         Assert.True(_serializer.ToBinary(announcement).AsSpan().StartsWith(_serializer.ToBinary(earlier)));
     }
+
+    [Fact]
+    public void A_node_of_an_earlier_version_asks_for_a_view_without_Hyperion() =>
+        Assert.Equal(new SentinelViewAsked { OutlookVersion = 0 }, _serializer.FromBinary([], "sentinel-view-asked/1"));
 
     [Fact]
     public void Settings_come_back_word_by_word()

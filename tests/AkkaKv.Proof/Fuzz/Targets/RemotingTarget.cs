@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
@@ -41,6 +42,13 @@ internal sealed class RemotingTarget : IFuzzTarget
             byte[] proof = [3, .. new byte[random.Next(40)]];
             return [(byte)layout, .. BitConverter.GetBytes(hello.Length), .. hello, .. BitConverter.GetBytes(proof.Length), .. proof];
         }
+        if (WireMessages.Layouts[layout].Serializer == WireMessages.Hyperion)
+        {
+            // Random bytes would not get past the first type's name.
+            SentinelOutlook example = SentinelOutlook.Example;
+            var outlook = new SentinelOutlook([.. Enumerable.Repeat(example.Masters[0], random.Next(3))], [new EventOutlook(random.NextInt64(), "+sdown", new string('x', random.Next(300)))]);
+            return [(byte)layout, .. _system.Serialization.Serialize(outlook)];
+        }
         byte[] address = [27, .. "akka.tcp://fuzz@127.0.0.1:1"u8, 1, 0, 0, 0];
         byte[] rest = new byte[random.Next(40)];
         random.NextBytes(rest);
@@ -66,7 +74,9 @@ internal sealed class RemotingTarget : IFuzzTarget
     {
         try
         {
-            _system.Serialization.Deserialize(bytes, layout.Serializer, layout.Manifest);
+            // What Hyperion has made must be fit for the page.
+            if (_system.Serialization.Deserialize(bytes, layout.Serializer, layout.Manifest) is SentinelOutlook outlook)
+                SentinelViewWriter.Write(outlook);
         }
         catch (Exception e) when (e is SerializationException or ArgumentException or IOException or InvalidDataException or FormatException)
         {

@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using AkkaKv.Actors.Cluster;
-using AkkaKv.Actors.Fencing;
-using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -11,6 +9,9 @@ namespace AkkaKv.Proof.Fuzz.Targets;
 /// <summary>The messages that other processes may send, by serializer and manifest, and an actor system that knows all serializers.</summary>
 internal static class WireMessages
 {
+    /// <summary>The number of the serializer of administrative messages.</summary>
+    public const int Hyperion = -5;
+
     private const string Settings =
         """
         akka {
@@ -36,20 +37,11 @@ internal static class WireMessages
         (7001, "sentinel-view-asked/1"), (7001, "sentinel-view/1"), (7001, "master-leaves/1"), (7001, "membership-asked/1"), (7001, "other-cluster/1"),
         (7001, "node-announcement/2"), (7001, "shards-told/1"), (7001, "message-published/1"),
         (7004, "slot-ballot-joined/1"), (7004, "slot-map-chosen/1"),
-        (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"),
+        (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"), (Hyperion, ""),
     ];
 
     /// <summary>Starts the system; it listens on a free port of loopback and joins nobody.</summary>
-    public static ActorSystem Start()
-    {
-        var system = ActorSystem.Create("fuzz", ConfigurationFactory.ParseString(Settings));
-        var extended = (ExtendedActorSystem)system;
-        system.Serialization.AddSerializer("akkakv-node", new NodeMessageSerializer(extended));
-        system.Serialization.AddSerializer("akkakv-sentinel", new SentinelMessageSerializer(extended));
-        system.Serialization.AddSerializer("akkakv-lease", new LeaseMessageSerializer(extended));
-        system.Serialization.AddSerializer("akkakv-slots", new SlotMessageSerializer(extended));
-        return system;
-    }
+    public static ActorSystem Start() => ActorSystem.Create("fuzz", ConfigurationFactory.ParseString(Settings).WithFallback(ActorSystemConfiguration.Defaults));
 
     /// <summary>Messages of ours, as they go over the wire.</summary>
     public static IEnumerable<(object Message, string Manifest)> Examples(Random random)

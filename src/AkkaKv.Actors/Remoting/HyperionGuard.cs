@@ -1,0 +1,131 @@
+using System.Buffers.Binary;
+using System.Reflection;
+using System.Runtime.Serialization;
+using System.Text;
+using Hyperion;
+
+namespace AkkaKv.Actors.Remoting;
+
+/// <summary>
+/// Checks a message in Hyperion's format before Hyperion reads it. Hyperion's own filter is not enough: it allocates whatever a length says, also that of a type's name, nests without limit, and
+/// remembers each name that it has refused.
+/// </summary>
+/// <remarks>
+/// A message passes if it is one value of a listed type, each field and element has exactly its declared type, and each length is covered by the bytes that follow. Listed types are classes and arrays
+/// of them; other fields are strings, ints, longs and bools. Only strings may be null. Names are compared as bytes, and never looked up.
+/// </remarks>
+internal sealed class HyperionGuard : ITypeFilter
+{
+    /// <summary>Before a type's first value in a message: a length and the type's name follow.</summary>
+    private const byte NamedType = 255;
+
+    /// <summary>Before its later values: the type's number follows, in the order of first appearance.</summary>
+    private const byte NumberedType = 254;
+
+    /// <summary>A string begins with 0 for null, with its length plus one, or with this and four bytes of length.</summary>
+    private const byte LongString = 255;
+
+    private const int DepthMax = 16;
+
+    private readonly Dictionary<Type, Shape> _shapes;
+
+    /// <summary>Takes the closed list.</summary>
+    public HyperionGuard(IEnumerable<Type> listed) => _shapes = listed.Distinct().ToDictionary(type => type, type => new Shape(
+        type,
+        Encoding.UTF8.GetBytes(NameOf(type)),
+
+        // Hyperion's order.
+        [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name).Select(field => field.FieldType)]));
+
+    /// <summary>Whether a type is on the list.</summary>
+    public bool Lists(Type type) => _shapes.ContainsKey(type);
+
+    /// <summary>
+    /// Takes the place of the filter that Akka builds from the same list. That one knows only the short names of the wire. When Hyperion 0.12.2 writes, it asks with
+    /// the assembly's version in the name, so every listed type would be refused.
+    /// </summary>
+    bool ITypeFilter.IsAllowed(string typeName) => _shapes.Keys.Any(type => typeName == type.AssemblyQualifiedName || typeName == NameOf(type));
+
+    /// <summary>Returns if Hyperion may read these bytes.</summary>
+    /// <exception cref="SerializationException">It may not.</exception>
+    public void Check(ReadOnlySpan<byte> message)
+    {
+        SkipObject(ref message, declared: null, seen: [], depth: 0);
+        if (!message.IsEmpty)
+            throw Refusal("bytes follow its end");
+    }
+
+    private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
+
+    private static SerializationException Refusal(string reason) => new($"A message for Hyperion is refused: {reason}");
+
+    private static ReadOnlySpan<byte> Take(ref ReadOnlySpan<byte> rest, int count)
+    {
+        if ((uint)count > (uint)rest.Length)
+            throw Refusal("it is shorter than it says");
+        var taken = rest[..count];
+        rest = rest[count..];
+        return taken;
+    }
+
+    private static int TakeLength(ref ReadOnlySpan<byte> rest) =>
+        BinaryPrimitives.ReadInt32LittleEndian(Take(ref rest, sizeof(int))) is >= 0 and var length ? length : throw Refusal("a length is negative");
+
+    private void SkipObject(ref ReadOnlySpan<byte> rest, Type? declared, List<Shape> seen, int depth)
+    {
+        if (depth > DepthMax)
+            throw Refusal("it is nested too deeply");
+        var shape = TakeType(ref rest, seen) ?? throw Refusal("it has a type that is not listed");
+        if (declared is not null && shape.Type != declared)
+            throw Refusal($"it has a {shape.Type} in the place of a {declared}");
+        if (shape.Type.GetElementType() is { } element)
+        {
+            for (var left = TakeLength(ref rest); left > 0; left--)
+                SkipObject(ref rest, element, seen, depth + 1);
+            return;
+        }
+
+        foreach (var field in shape.Fields)
+        {
+            if (field == typeof(bool))
+                Take(ref rest, sizeof(bool));
+            else if (field == typeof(int))
+                Take(ref rest, sizeof(int));
+            else if (field == typeof(long))
+                Take(ref rest, sizeof(long));
+            else if (field == typeof(string))
+                SkipString(ref rest);
+            else
+                SkipObject(ref rest, field, seen, depth + 1);
+        }
+    }
+
+    private static void SkipString(ref ReadOnlySpan<byte> rest)
+    {
+        var first = Take(ref rest, 1)[0];
+        var length = first == LongString ? TakeLength(ref rest) : Math.Max(first - 1, 0);
+        Take(ref rest, length);
+    }
+
+    private Shape? TakeType(ref ReadOnlySpan<byte> rest, List<Shape> seen)
+    {
+        var kind = Take(ref rest, 1)[0];
+        if (kind == NumberedType)
+            return seen.ElementAtOrDefault(BinaryPrimitives.ReadUInt16LittleEndian(Take(ref rest, sizeof(ushort))));
+        if (kind != NamedType)
+            return null;
+        var length = TakeLength(ref rest);
+        var name = Take(ref rest, length);
+        foreach (var shape in _shapes.Values)
+        {
+            if (!name.SequenceEqual(shape.Name))
+                continue;
+            seen.Add(shape);
+            return shape;
+        }
+
+        return null;
+    }
+
+    private sealed record Shape(Type Type, byte[] Name, Type[] Fields);
+}
