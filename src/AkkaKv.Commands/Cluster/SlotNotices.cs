@@ -123,7 +123,7 @@ public sealed class SlotNotices(ServerSettings settings)
     });
 
     private string EndpointOf(ShardNode node, ClusterView view) =>
-        view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own && settings.PreferredEndpoint.HostOf(own, node) is { } host ? $"{node with { Host = host }}" : $"{node}";
+        view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own && settings.PreferredEndpoint.HostOf(own, node) is { } host ? $"{node.Address with { Host = host }}" : $"{node}";
 
     private void Tell(Action<ReplyWriter> write)
     {

@@ -1,6 +1,5 @@
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
-using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
@@ -32,7 +31,7 @@ internal static class Reassignment
     {
         if (settings.Membership is not { FirstPlace: { } place } member)
             return false;
-        new PlaceFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => new HostPort(node.Host, node.Port))]), settings.Values);
+        new PlaceFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
         (member with { FirstPlace = null }).Write(disk, member.Path);
         return true;
     }

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Cluster;
@@ -144,5 +145,5 @@ internal static class SlotMapLayout
         writer.Write(node.IsDown);
     }
 
-    private static ShardNode ReadNode(BinaryReader reader) => new(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean());
+    private static ShardNode ReadNode(BinaryReader reader) => new(new HostPort(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
 }

@@ -1,7 +1,6 @@
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Protocol;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -54,5 +53,5 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     }
 
     private void Change(PlaceTold told) =>
-        changed(new PlaceChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => new HostPort(node.Host, node.Port))])) { IsWanted = _isWanted });
+        changed(new PlaceChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)])) { IsWanted = _isWanted });
 }

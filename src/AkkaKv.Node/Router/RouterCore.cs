@@ -126,7 +126,7 @@ internal sealed class RouterCore
 
     /// <summary>The map still names shards that have left, whose nodes are no longer known.</summary>
     private static List<(string, HostPort?)> MastersOf(ClusterView view) => view is { IsComplete: true, Map: { } map }
-        ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)new HostPort(shard.Master.Host, shard.Master.Port)))]
+        ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];
 
     /// <summary>Runs on the accepting thread.</summary>

@@ -40,7 +40,7 @@ internal sealed class NodeReports(WatchedMasters masters, SentinelPeers peers, S
     public void OnShardsRecalled(ShardsTold told)
     {
         foreach (var shard in told.Shards)
-            masters.Find(shard.Name)?.Post(new ConfigurationRecalled(new HostPort(shard.Master.Host, shard.Master.Port), shard.Epoch));
+            masters.Find(shard.Name)?.Post(new ConfigurationRecalled(shard.Master.Address, shard.Epoch));
     }
 
     /// <summary>A data node is alive, but too busy to answer PING.</summary>

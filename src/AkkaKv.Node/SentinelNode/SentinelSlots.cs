@@ -91,8 +91,8 @@ internal sealed class SentinelSlots(
     /// <summary>A master or its replicas look different now.</summary>
     public void Learn(MasterSummary master)
     {
-        var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address.Host, address.Port, master.DownReplicas.Contains(address)));
-        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress.Host, master.NodeAddress.Port, master.Status != "ok"), [.. replicas]));
+        var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address, master.DownReplicas.Contains(address)));
+        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress, master.Status != "ok"), [.. replicas]));
     }
 
     /// <summary>A data node says by which name clients know it, every second.</summary>

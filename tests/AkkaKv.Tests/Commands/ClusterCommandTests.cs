@@ -24,7 +24,7 @@ public sealed class ClusterCommandTests : IDisposable
     private void Learn(Shard own) => _node.Engine.Cluster!.Learn(ClusterView.Unknown
         .With(SlotMap.Even(["a", "b", "c"])).With(own)
         .With(new Shard("b", 5, new ShardNode("10.0.0.2", 7002), []))
-        .With(new Shard("c", 2, new ShardNode("10.0.0.3", 7003), [new ShardNode("10.0.0.3", 7006, IsDown: true)])));
+        .With(new Shard("c", 2, new ShardNode("10.0.0.3", 7003), [new ShardNode("10.0.0.3", 7006) { IsDown = true }])));
 
     [Fact]
     public void What_the_node_says_of_itself_needs_no_client()
@@ -84,7 +84,7 @@ public sealed class ClusterCommandTests : IDisposable
     public void A_shard_without_a_master_stops_the_others_only_if_that_is_wanted()
     {
         _node.Engine.Settings.RequiresFullCoverage = false;
-        _node.Engine.Cluster!.Learn(_node.Engine.Cluster.View.With(new Shard("b", 6, new ShardNode("10.0.0.2", 7002, IsDown: true), [])));
+        _node.Engine.Cluster!.Learn(_node.Engine.Cluster.View.With(new Shard("b", 6, new ShardNode("10.0.0.2", 7002) { IsDown = true }, [])));
         Assert.Equal("OK", _node.Line("SET hello 1"));
         Assert.Contains("cluster_state:ok", _node.Line("CLUSTER INFO"), StringComparison.Ordinal);
 

@@ -89,7 +89,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     [Fact]
     public void What_is_told_of_shards_comes_back()
     {
-        var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380, IsDown: true)]);
+        var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380) { IsDown = true }]);
         var told = new ShardsTold(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
         var back = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
         Assert.Equal(told.Map, back.Map);
