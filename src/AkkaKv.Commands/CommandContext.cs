@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
@@ -17,8 +18,10 @@ public sealed class CommandContext
     internal CommandContext(CommandEngine engine)
     {
         Engine = engine;
-        Session = null!;
-        Row = null!;
+
+        // Until the first command, so that no handler pays for a check.
+        Session = new ClientSession(0, new NoHost(), "", "", 0);
+        Row = engine.PingRow;
         Database = engine.Store[0];
     }
 
@@ -320,5 +323,18 @@ public sealed class CommandContext
 
         MayDropFields = false;
         return Engine.Expiry.Fields.RemoveSome(database, key, NowMs);
+    }
+
+    private sealed class NoHost : ISessionHost
+    {
+        public ConnectionBuffers Buffers => default;
+
+        public void OutputReady()
+        {
+        }
+
+        public void Close(string reason)
+        {
+        }
     }
 }

@@ -46,7 +46,6 @@ public sealed class CommandEngine : IDisposable
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table);
-        settings.IsOpenToAnybody = () => Access.Default.NeedsNoPassword;
         settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;

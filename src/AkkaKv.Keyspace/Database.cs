@@ -82,10 +82,13 @@ public sealed class Database
     public bool IsResizing => Table.IsResizing;
 
     /// <summary>
-    /// Told of each key that comes into being, by whatever command, before its value is whole; null: nobody asks. A key whose value is exchanged for another does not come
+    /// Raised for each key that comes into being, by whatever command, before its value is whole. A key whose value is exchanged for another does not come
     /// into being, one that is renamed does under its new name.
     /// </summary>
-    public KeyAddedHandler? KeyAdded { get; set; }
+    public event KeyAddedHandler? KeyAdded;
+
+    /// <summary>While this is set, <see cref="KeyAdded"/> is not raised: for a key that no client is to know of.</summary>
+    public bool AddsSilently { get; set; }
 
     internal DatabaseContents Contents { get; set; }
 
@@ -573,8 +576,8 @@ public sealed class Database
     {
         if (KeyAdded is null && !_replaces)
             return;
-        if (!_replaces)
-            KeyAdded!(this, key);
+        if (!_replaces && !AddsSilently)
+            KeyAdded?.Invoke(this, key);
         _replaces = false;
     }
 

@@ -20,8 +20,9 @@ public sealed class Store : IDisposable
     /// <summary>Makes a store of empty databases. The order of its keys depends on the seed alone.</summary>
     /// <param name="databaseCount">1 or more; Redis has 16.</param>
     /// <param name="hashSeed">Draws the secrets of the hash function. A client that knows it can choose keys that collide.</param>
-    public Store(int databaseCount, ulong hashSeed)
-        : this(databaseCount, hashSeed, guarded: false)
+    /// <param name="freesElsewhere">Takes memory that has become free, and disposes it on another thread; null: it is given back at once.</param>
+    public Store(int databaseCount, ulong hashSeed, Action<DetachedMemory>? freesElsewhere = null)
+        : this(databaseCount, hashSeed, guarded: false, source: null, freesElsewhere)
     {
     }
 
@@ -29,26 +30,17 @@ public sealed class Store : IDisposable
     /// <param name="hashSeed">Draws the secrets of the hash function.</param>
     /// <param name="guarded">Poisons freed memory and throws at wrong uses of it: for tests, slow.</param>
     /// <param name="source">Where memory comes from; null: the operating system.</param>
-    internal Store(int databaseCount, ulong hashSeed, bool guarded, MemorySource? source = null)
+    /// <param name="freesElsewhere">Takes memory that has become free, and disposes it on another thread; null: it is given back at once.</param>
+    internal Store(int databaseCount, ulong hashSeed, bool guarded, MemorySource? source = null, Action<DetachedMemory>? freesElsewhere = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(databaseCount, 1);
         _reserve = new MemoryReserve(source ?? SystemMemory.Instance);
-        _heaps = new HeapContext(source ?? SystemMemory.Instance, _reserve);
+        _heaps = new HeapContext(source ?? SystemMemory.Instance, _reserve, freesElsewhere);
         _hasher = new KeyHasher(hashSeed);
         HashSeed = hashSeed;
         _databases = new Database[databaseCount];
         for (var i = 0; i < databaseCount; i++)
             _databases[i] = new Database(i, () => CreateContents(guarded));
-    }
-
-    /// <summary>
-    /// Takes memory that has become free, and disposes it on another thread. To unmap two megabytes mostly takes 0.1 ms, but the system waits until the other processors have forgotten the
-    /// addresses, and where those are virtual and do not run that was up to 14 ms. Null: it is given back at once.
-    /// </summary>
-    public Action<DetachedMemory>? FreesElsewhere
-    {
-        get => _heaps.FreesElsewhere;
-        set => _heaps.FreesElsewhere = value;
     }
 
     /// <summary>

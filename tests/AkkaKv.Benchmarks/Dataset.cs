@@ -20,9 +20,9 @@ internal sealed class Dataset : IDisposable
     private readonly byte[] _value = new byte[ValueLength];
     private int _next;
 
-    public Dataset(int keyCount)
+    public Dataset(int keyCount, Action<DetachedMemory>? freesElsewhere = null)
     {
-        Store = new Store(1, hashSeed: 0x5EED);
+        Store = new Store(1, hashSeed: 0x5EED, freesElsewhere);
         _keys = new byte[keyCount * KeyLength];
         _order = new int[1 << 20];
         var random = new Random(1);

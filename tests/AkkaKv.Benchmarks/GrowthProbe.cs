@@ -19,11 +19,9 @@ internal static class GrowthProbe
         using (var warmUp = new Dataset(50_000))
             Run(warmUp, new OldMemory(), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount));
 
-        using var data = new Dataset(keyCount);
+        // It frees as a node does.
+        using var data = new Dataset(keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
         var oldMemory = new OldMemory();
-
-        // As a node does.
-        data.Store.FreesElsewhere = static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false);
         Changes alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
         for (var round = 0; round < Rounds; round++)
             Run(data, oldMemory, alone, adding, removing);

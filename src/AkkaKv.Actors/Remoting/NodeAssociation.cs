@@ -23,6 +23,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private readonly int _frameLengthMax;
     private readonly Lock _gate = new();
     private readonly LinkLiveness _liveness;
+    private readonly Action<int> _dropped;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private byte[] _unsent = new byte[BufferLengthMin];
     private byte[] _spare = new byte[BufferLengthMin];
@@ -35,10 +36,12 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="stream">The connection; it is this object's from now on.</param>
     /// <param name="frameLengthMax">The longest frame that is taken.</param>
     /// <param name="patience">So long the other node may take to show that it has got something.</param>
-    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience)
+    /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
+    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped)
         : base(local, remote)
     {
         _stream = stream;
+        _dropped = dropped;
         _liveness = new LinkLiveness(Environment.TickCount64, (long)patience.TotalMilliseconds);
         _frameLengthMax = frameLengthMax;
         _ = ReceiveAsync();
@@ -47,9 +50,6 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>Called with the length of a frame that is too long to be sent.</summary>
-    public Action<int> Dropped { get; init; } = _ => { };
-
     /// <inheritdoc/>
     public override bool Write(ByteString payload)
     {
@@ -57,7 +57,7 @@ internal sealed class NodeAssociation : AssociationHandle
             return Write(payload.Span);
 
         // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link for good.
-        Dropped(payload.Length);
+        _dropped(payload.Length);
         return true;
     }
 

@@ -129,10 +129,9 @@ public sealed class NodeTransport : Transport
 
     private NodeAssociation Open(Address remote, Stream stream)
     {
-        var association = new NodeAssociation(_local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout)
-        {
-            Dropped = length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
-        };
+        var association = new NodeAssociation(
+            _local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout,
+            length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes));
         _associations[association] = true;
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;

@@ -14,6 +14,7 @@ internal sealed class AccessControl
 
     private readonly CommandTable _table;
     private readonly Func<bool>? _beginsWithAllChannels;
+    private readonly Action<AclUser>? _defaultChanged;
     private readonly NeededPermissions _needed = new();
 
     // Sorted by bytes, as Redis lists them.
@@ -22,10 +23,12 @@ internal sealed class AccessControl
     /// <summary>The default user alone.</summary>
     /// <param name="table">The commands.</param>
     /// <param name="beginsWithAllChannels">Whether users begin with all channels (acl-pubsub-default), the default user after a reset as well; null: they do not.</param>
-    public AccessControl(CommandTable table, Func<bool>? beginsWithAllChannels = null)
+    /// <param name="defaultChanged">Called when the rules of the default user have changed.</param>
+    public AccessControl(CommandTable table, Func<bool>? beginsWithAllChannels = null, Action<AclUser>? defaultChanged = null)
     {
         _table = table;
         _beginsWithAllChannels = beginsWithAllChannels;
+        _defaultChanged = defaultChanged;
         Default = NewDefault();
         _users.Add(DefaultName, Default);
     }
@@ -34,7 +37,7 @@ internal sealed class AccessControl
     /// <exception cref="ArgumentException">The rules have a mistake, which <see cref="AclFile.Check"/> would have told.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {
-        AccessControl access = new(table, () => settings.AclAllChannelsByDefault);
+        AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword);
         if (settings.RequirePass.Length > 0)
         {
             access.SetDefaultPassword(settings.RequirePass);
@@ -64,7 +67,7 @@ internal sealed class AccessControl
     /// <summary>Makes a user that is not there yet: it may do nothing. It has to be given to <see cref="Put"/>.</summary>
     public AclUser Create(string name)
     {
-        AclUser user = new(name, _table) { BeginsWithAllChannels = _beginsWithAllChannels };
+        AclUser user = new(name, _table, _beginsWithAllChannels);
         user.Root.AllChannels = _beginsWithAllChannels?.Invoke() ?? false;
         return user;
     }
@@ -89,14 +92,22 @@ internal sealed class AccessControl
             user.RulesChanged();
             _users.Add(user.Name, user);
         }
+
+        if (known == Default)
+        {
+            _defaultChanged?.Invoke(Default);
+        }
     }
 
     /// <summary>Removes a user; false if there is none. The default user stays.</summary>
     public bool Remove(string name) => name != DefaultName && _users.Remove(name);
 
     /// <summary>Gives the default user one password, or none with an empty text: requirepass.</summary>
-    public void SetDefaultPassword(string password) =>
+    public void SetDefaultPassword(string password)
+    {
         UserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
+        _defaultChanged?.Invoke(Default);
+    }
 
     /// <summary>The user whose password this is; null if there is none or it may not log in.</summary>
     public AclUser? Authenticate(string name, ReadOnlySpan<byte> password) => Find(name) is { } user && user.Accepts(password) ? user : null;

@@ -6,9 +6,10 @@ namespace AkkaKv.Commands.Access;
 /// <summary>A user: whether it may log in, with which passwords, and what it may do. Passwords are kept as SHA-256 only.</summary>
 internal sealed class AclUser
 {
-    public AclUser(string name, CommandTable table)
+    public AclUser(string name, CommandTable table, Func<bool>? beginsWithAllChannels = null)
     {
         Name = name;
+        BeginsWithAllChannels = beginsWithAllChannels;
         Root = new AclSelector(table);
     }
 
@@ -24,7 +25,7 @@ internal sealed class AclUser
     public string Name { get; }
 
     /// <summary>Whether users and selectors begin with all channels (acl-pubsub-default); null: they do not.</summary>
-    public Func<bool>? BeginsWithAllChannels { get; init; }
+    public Func<bool>? BeginsWithAllChannels { get; }
 
     /// <summary>Whether it may log in.</summary>
     public bool IsEnabled { get; set; }

@@ -37,14 +37,18 @@ public sealed class KeyChanges(CommandEngine engine)
     /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being.</summary>
     internal void WatchNewKeys()
     {
-        KeyAddedHandler? handler = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) == 0
-            ? null
-            : (database, key) => engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+        bool isWanted = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) != 0;
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
         {
-            engine.Store[i].KeyAdded = handler;
+            engine.Store[i].KeyAdded -= AnnounceNewKey;
+            if (isWanted)
+            {
+                engine.Store[i].KeyAdded += AnnounceNewKey;
+            }
         }
     }
+
+    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) => engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
 
     /// <summary>Empties the data set, outside of any command: before a full copy from the master is loaded.</summary>
     public void DataReplaced(long nowMs)

@@ -53,7 +53,11 @@ public sealed class ServerSettings : ISettingValues
     public bool ProtectedMode { get; set; } = true;
 
     /// <summary>Whether anybody is the default user without a password, as the users' rules have it now. Any thread may ask.</summary>
-    public Func<bool> IsOpenToAnybody { get; internal set; } = static () => true;
+    public bool IsOpenToAnybody
+    {
+        get => Volatile.Read(ref field);
+        internal set => Volatile.Write(ref field, value);
+    } = true;
 
     /// <summary><c>tcp-keepalive</c>: period of probes on new connections in seconds; 0: none.</summary>
     public int TcpKeepaliveSeconds { get; set; } = 300;

@@ -88,7 +88,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
 
         if (_consumer != null)
             _consumers.Forget(_consumer);
-        if (!_consumers.TryNext(new HashTable(&_state->Consumers, _owner, null!), out _consumer))
+        if (!_consumers.TryNext(new HashTable(&_state->Consumers, _owner, hasher: null), out _consumer))
             return false;
         if (_consumer != null)
             part = new StreamGroupPart(StreamGroupPartKind.Consumer) { Name = _consumer.Name, Count = _consumer.PendingCount, SeenAtMs = _consumer.SeenAtMs };

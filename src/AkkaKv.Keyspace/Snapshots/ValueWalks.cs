@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Streams;
@@ -101,13 +102,13 @@ internal sealed unsafe class ValueWalks
 
     private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
 
-    private bool TryFind(EntryBlock entry, out Walked walked)
+    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out Walked? walked)
     {
-        walked = null!;
+        walked = null;
         if (!ValueTypes.HasParts(entry.Type))
             return false;
         var link = LinkOf(entry);
-        return *link != 0 && _walked.TryGetValue(*link, out walked!);
+        return *link != 0 && _walked.TryGetValue(*link, out walked);
     }
 
     private uint NextLink()

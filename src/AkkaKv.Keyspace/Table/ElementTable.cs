@@ -8,8 +8,8 @@ namespace AkkaKv.Keyspace.Table;
 /// </summary>
 /// <param name="root">The table's root, inside that of the value.</param>
 /// <param name="heap">Where table and elements lie; may be null for one that is only read.</param>
-/// <param name="hasher">The hash function.</param>
-internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, KeyHasher hasher)
+/// <param name="hasher">The hash function; may be null for one that is only walked.</param>
+internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>The table.</summary>
     public HashTable Table => new(root, heap!, hasher);
@@ -76,8 +76,7 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
     /// <summary>Frees elements, then the table, until <paramref name="budget"/> is used up; true when nothing is left.</summary>
     public static bool FreeSome(TableRoot* root, NativeHeap heap, ref int budget)
     {
-        // Freeing asks for no hash.
-        var table = new HashTable(root, heap, null!);
+        var table = new HashTable(root, heap, hasher: null);
         return table.FreeSome(static (entry, owner) => entry.FreeBlocks(owner), ref budget);
     }
 

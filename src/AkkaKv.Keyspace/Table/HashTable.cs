@@ -12,7 +12,8 @@ namespace AkkaKv.Keyspace.Table;
 /// <see cref="TableRoot.MovedBuckets"/> has its entries in <see cref="TableRoot.Target"/>, the others still in <see cref="TableRoot.Main"/>, so that every
 /// lookup looks at one bucket chain. The struct is a way to use a root and holds nothing itself.
 /// </summary>
-internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher hasher)
+/// <remarks>A table that is only walked or freed needs no hash function.</remarks>
+internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
     // 6.5 of 9 slots: about an eighth of the buckets then has a second one.
     private const int GrowAtEntriesPer2Buckets = 13;
@@ -40,7 +41,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public long ArrayBytes => root->Main.Bytes + root->Target.Bytes;
 
     /// <summary>The hash of a key.</summary>
-    public ulong Hash(ReadOnlySpan<byte> key) => hasher.Hash(key);
+    public ulong Hash(ReadOnlySpan<byte> key) => (hasher ?? ThrowWithoutHasher()).Hash(key);
 
     /// <summary>Finds a key by its hash.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -311,7 +312,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
                     var address = bucket->AddressAt(slot);
 
                     // In a smaller table the number of the bucket has fewer bits of the same hash, so that only growing has to look at the keys.
-                    var hash = grows ? hasher.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
+                    var hash = grows ? Hash(new EntryBlock(address).Key) : root->MovedBuckets;
                     Chain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
                     moved++;
                 }
@@ -333,7 +334,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         for (var number = 0; number < count; number++)
         {
             var key = Chain.ElementAt(first, number).Entry.Key;
-            var hash = hasher.Hash(key);
+            var hash = Hash(key);
             var bucket = root->Target.Find(hash & root->Target.Mask);
             Chain.Remove(bucket, Chain.Find(bucket, key, Bucket.TagOf(hash)), heap);
         }
@@ -346,6 +347,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         root->Target = default;
         root->MovedBuckets = 0;
     }
+
+    private static KeyHasher ThrowWithoutHasher() => throw new InvalidOperationException("This table can only be walked or freed.");
 }
 
 /// <summary>Frees what an entry holds, and its block.</summary>

@@ -29,6 +29,8 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     private ManualResetValueTaskSourceCore<int> _read;
     private ManualResetValueTaskSourceCore<bool> _written;
     private Memory<byte> _target;
+    private ISocketIoOwner? _connection;
+    private Action? _firstArrived;
     private int _readState;
     private int _writing;
     private volatile bool _ended;
@@ -38,15 +40,6 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// <param name="isOutgoing">Whether the socket has connected itself.</param>
     public SocketIoStream(Socket socket, bool isOutgoing) =>
         _io = SocketIo.Over(socket, this, isOutgoing);
-
-    /// <summary>Called once, instead of what would be told to a reader, when the first bytes have arrived: nothing may be read before.</summary>
-    public Action? FirstArrived { get; set; }
-
-    /// <summary>Called when the socket is of no use before anything could be read.</summary>
-    public Action? Refused { get; set; }
-
-    /// <summary>Called when the peer has ended while nobody reads.</summary>
-    public Action? PeerEnded { get; set; }
 
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
     public bool HasPeerEnded => _io.HasPeerEnded;
@@ -85,8 +78,14 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Begins. True if the caller is to read, false if <see cref="FirstArrived"/> will be called.</summary>
-    public bool Start() => _io.Start();
+    /// <summary>Begins. True if the caller is to read, false if it must wait for the first bytes.</summary>
+    /// <param name="connection">Is told when the socket is of no use, or the peer ends while nobody reads. A client's stream is older than its connection.</param>
+    /// <param name="firstArrived">Called once when the first bytes have arrived, in place of waking a reader; null: the handshake is over.</param>
+    public bool Start(ISocketIoOwner connection, Action? firstArrived)
+    {
+        (_connection, _firstArrived) = (connection, firstArrived);
+        return _io.Start();
+    }
 
     /// <summary>The socket is about to be closed: whoever waits hears of it.</summary>
     public void End()
@@ -162,9 +161,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
 
     void ISocketIoOwner.OnReadable()
     {
-        if (FirstArrived is { } first)
+        if (_firstArrived is { } first)
         {
-            FirstArrived = null;
+            _firstArrived = null;
             first();
         }
         else if (Interlocked.CompareExchange(ref _readState, Receiving, Waiting) == Waiting && Receive() is not SocketIo.Pending and var received)
@@ -197,9 +196,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
             FinishWrite(result != SocketIo.Failed);
     }
 
-    void ISocketIoOwner.OnPeerEnded() => PeerEnded?.Invoke();
+    void ISocketIoOwner.OnPeerEnded() => _connection?.OnPeerEnded();
 
-    void ISocketIoOwner.Close() => Refused?.Invoke();
+    void ISocketIoOwner.Close() => _connection?.Close();
 
     int IValueTaskSource<int>.GetResult(short token) => _read.GetResult(token);
 

@@ -39,7 +39,6 @@ internal sealed class TlsIo : SocketIo
         (_session, _stream, _owner) = (session, session.Stream, owner);
         _isEstablished = session.IsEstablished;
         _waitsWithoutBuffer = session.Encrypted.WaitsWithoutBuffer;
-        session.Encrypted.PeerEnded = owner.OnPeerEnded;
         _onReceived = () => _owner.OnReceived(Result(ref _receiving));
         _onArrived = OnArrived;
         _onSent = () => _owner.OnSent(EndSend());
@@ -62,11 +61,9 @@ internal sealed class TlsIo : SocketIo
     {
         var encrypted = _session.Encrypted;
         if (_isEstablished)
-            return encrypted.Start();
+            return encrypted.Start(_owner, firstArrived: null);
         _handshakeTimer = new Timer(static io => ((TlsIo)io!).OnHandshakeTooLong(), this, _session.HandshakeTimeout, Timeout.InfiniteTimeSpan);
-        encrypted.FirstArrived = BeginHandshake;
-        encrypted.Refused = _owner.Close;
-        if (encrypted.Start())
+        if (encrypted.Start(_owner, BeginHandshake))
             BeginHandshake();
         return false;
     }

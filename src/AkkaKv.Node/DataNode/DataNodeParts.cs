@@ -26,10 +26,8 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
         _disk = machine.Disk;
 
-        var store = new Store(settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64())
-        {
-            FreesElsewhere = memory => machine.Workers.Run(memory.Dispose),
-        };
+        var store = new Store(
+            settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(), freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
         var saving = new SavingContext(this, machine, context.Shell.Keyspace, log);
         Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence, new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
@@ -42,12 +40,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         {
             var cluster = Engine.Cluster = StartingCluster.Of(settings, machine.Clock.UnixMs());
             Mover = new SlotMover(new MoveHost(context, Engine, Replication, Streams));
-            Gathering = new GatheringTalk(machine, cluster, context.Shell.Keyspace, log)
-            {
-                Tls = () => Replication.OutgoingTls,
-                Credentials = () => Replication.Credentials,
-                Begin = context.Shell.Join,
-            };
+            Gathering = new GatheringTalk(machine, cluster, Replication, context.Shell, log);
         }
 
         Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);

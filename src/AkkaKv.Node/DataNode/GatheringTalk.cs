@@ -1,8 +1,8 @@
 using System.Text.Json;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Network;
-using AkkaKv.Network.Tls;
 using AkkaKv.Node.Outbound;
+using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -13,7 +13,12 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>
 /// What the nodes of a cluster that is put together by hand say to each other, by CLUSTER GATHER at the ports of their clients: until the cluster begins there is no other way between them.
 /// </summary>
-internal sealed class GatheringTalk(Machine machine, ClusterState cluster, IMailbox keyspace, ILog log)
+/// <param name="machine">The node's machine.</param>
+/// <param name="cluster">What the node knows so far.</param>
+/// <param name="replication">Knows how this node connects to others and logs in there.</param>
+/// <param name="shell">Gets the answers, and starts the node anew in its cluster.</param>
+/// <param name="log">The keyspace's log.</param>
+internal sealed class GatheringTalk(Machine machine, ClusterState cluster, ReplicationController replication, IDataNodeShell shell, ILog log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -24,15 +29,6 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, IMail
     private readonly HashSet<ShardNode> _asked = [];
     private readonly HashSet<ShardNode> _failed = [];
     private long _foundedAt;
-
-    /// <summary>How other nodes are connected to; null: without TLS.</summary>
-    public required Func<TlsContext?> Tls { get; init; }
-
-    /// <summary>How this node logs in at others.</summary>
-    public required Func<(string User, string Password)> Credentials { get; init; }
-
-    /// <summary>The node is to start anew, in its cluster.</summary>
-    public required Action<ClusterMembership> Begin { get; init; }
 
     /// <summary>Time passes.</summary>
     public void Cron(long nowMs)
@@ -48,7 +44,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, IMail
 
         if (cluster.Founded is not null ? nowMs - _foundedAt >= TellMs : gathering.MayBegin(nowMs))
         {
-            Begin(new ClusterMembership(gathering.Own.Node, gathering.Own.BusPort, gathering.Joined!, gathering.PlaceInJoined()));
+            shell.Join(new ClusterMembership(gathering.Own.Node, gathering.Own.BusPort, gathering.Joined!, gathering.PlaceInJoined()));
             return;
         }
 
@@ -63,12 +59,12 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, IMail
     {
         if (!_asked.Add(other))
             return;
-        var request = RespRequest.Of(new ConnectRequest(other.Host, other.Port, Tls()), Patience, ["CLUSTER", "GATHER", text]) with
+        var request = RespRequest.Of(new ConnectRequest(other.Host, other.Port, replication.OutgoingTls), Patience, ["CLUSTER", "GATHER", text]) with
         {
-            Preamble = RespRequest.Login(Credentials()),
+            Preamble = RespRequest.Login(replication.Credentials),
             TimeoutKind = TimeoutKind.WholeCall,
         };
-        RespCall.Start(machine.Network, machine.Workers, request, outcome => keyspace.Post(new GatheringAnswered(this, other, outcome.Answer)));
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new GatheringAnswered(this, other, outcome.Answer)));
     }
 
     /// <summary>The other node has answered, or cannot be asked.</summary>

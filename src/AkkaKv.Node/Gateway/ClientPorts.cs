@@ -84,7 +84,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     }
 
     private bool IsRefusedByProtectedMode(ConnectedSocket socket) =>
-        inForce.ProtectedMode && inForce.IsOpenToAnybody() && !socket.IsUnix && ProtectedMode.Refuses(settings.Host, socket.RemoteEndPoint.Address);
+        inForce.ProtectedMode && inForce.IsOpenToAnybody && !socket.IsUnix && ProtectedMode.Refuses(settings.Host, socket.RemoteEndPoint.Address);
 
     private void RefuseByProtectedMode(ConnectedSocket socket)
     {

@@ -28,7 +28,7 @@ public sealed unsafe class MemoryTests
     {
         var source = new LimitedMemory();
         List<DetachedMemory> free = [];
-        using (var store = new Store(1, hashSeed: 1, guarded: false, source) { FreesElsewhere = free.Add })
+        using (var store = new Store(1, hashSeed: 1, guarded: false, source, freesElsewhere: free.Add))
         {
             for (var i = 0; i < 100_000; i++)
                 store[0].SetString(Numbered(i), new byte[100], Database.NoExpiry);

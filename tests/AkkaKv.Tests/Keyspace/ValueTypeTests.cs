@@ -185,7 +185,19 @@ public sealed class ValueTypeTests : IDisposable
         return DataDigest.OfValue(Value);
     }
 
-    private void Add(DataType type, int number, string key = "hello") => Run(ValueTypes.Of(type).ExampleCommand(key, number));
+    private void Add(DataType type, int number, string key = "hello") => Run(ExampleCommand(type, key, number));
+
+    /// <summary>A command that creates a value (number 0) or adds to it (1, 2, …).</summary>
+    private static string ExampleCommand(DataType type, string key, int number) => type switch
+    {
+        DataType.String => $"APPEND {key} {number}",
+        DataType.List => $"RPUSH {key} {number} element-{number:D60}",
+        DataType.Set => $"SADD {key} {number}",
+        DataType.Hash => $"HSET {key} field-{number} {number}",
+        DataType.ZSet => $"ZADD {key} {number}.1 member-{number}",
+        DataType.Stream => $"XADD {key} {number}-1 field {number}",
+        _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
+    };
 
     private void Run(string command) => Assert.DoesNotContain("(error)", _node.Line(command), StringComparison.Ordinal);
 

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Node.Gateway;
+using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Node;
 
@@ -17,5 +18,19 @@ public sealed class ProtectedModeTests
         Assert.Equal(refused, ProtectedMode.Refuses(hosts, IPAddress.Parse("10.0.0.9")));
         Assert.False(ProtectedMode.Refuses(hosts, IPAddress.Loopback));
         Assert.False(ProtectedMode.Refuses(hosts, IPAddress.Loopback.MapToIPv6()));
+    }
+
+    [Theory]
+    [InlineData("CONFIG SET requirepass secret")]
+    [InlineData("ACL SETUSER default >secret")]
+    public void The_gateway_knows_at_once_whether_the_default_user_needs_a_password(string command)
+    {
+        using var node = new TestNode();
+        node.Line("ACL SETUSER other on >secret");
+        Assert.True(node.Settings.IsOpenToAnybody);
+        node.Line(command);
+        Assert.False(node.Settings.IsOpenToAnybody);
+        node.Line("ACL SETUSER default nopass");
+        Assert.True(node.Settings.IsOpenToAnybody);
     }
 }

@@ -94,8 +94,6 @@ public sealed class ModuleTypeTests : IDisposable
 
         internal override void Rewrite(Entry entry, ICommandOutput output) => throw new NotSupportedException();
 
-        internal override string ExampleCommand(string key, int number) => throw new NotSupportedException();
-
         protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
         {
             fields.Number(300);

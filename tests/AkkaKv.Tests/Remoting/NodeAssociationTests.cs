@@ -12,7 +12,7 @@ public sealed class NodeAssociationTests
     {
         using var sent = new MemoryStream();
         List<int> dropped = [];
-        var association = new NodeAssociation(Address.AllSystems, Address.AllSystems, sent, frameLengthMax: 100, TimeSpan.FromMinutes(1)) { Dropped = dropped.Add };
+        var association = new NodeAssociation(Address.AllSystems, Address.AllSystems, sent, frameLengthMax: 100, TimeSpan.FromMinutes(1), dropped.Add);
 
         Assert.True(association.Write(ByteString.CopyFrom(new byte[101])));
         Assert.True(association.Write(ByteString.CopyFrom(new byte[100])));

@@ -54,10 +54,9 @@ internal static class SerializationCommands
         // Under another name first: what is damaged must not cost the key that it was to replace.
         Span<byte> name = stackalloc byte[NameLength];
         ChooseFreeName(context, name);
-        KeyAddedHandler? announced = context.Database.KeyAdded;
-        context.Database.KeyAdded = null;
+        context.Database.AddsSilently = true;
         bool isLoaded = DumpPayload.TryLoad(context.Args[3], context.Database, name);
-        context.Database.KeyAdded = announced;
+        context.Database.AddsSilently = false;
         if (!isLoaded)
         {
             context.Reply.Error("ERR Bad data format"u8);

@@ -9,8 +9,8 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// </summary>
 /// <param name="root">The root.</param>
 /// <param name="heap">Where the blocks lie; may be null for one that is only read.</param>
-/// <param name="hasher">The hash function.</param>
-internal readonly unsafe struct ExpiringTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher hasher)
+/// <param name="hasher">The hash function; may be null for one that is only walked.</param>
+internal readonly unsafe struct ExpiringTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>When the next field expires, or <see cref="Database.NoExpiry"/>.</summary>
     public long NextExpiryMs => root->Expiries.Count == 0 ? Database.NoExpiry : (long)Expiries.At(0).Score;

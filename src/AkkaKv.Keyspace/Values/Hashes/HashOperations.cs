@@ -138,12 +138,10 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
         }
     }
 
-    internal override string ExampleCommand(string key, int number) => $"HSET {key} field-{number} {number}";
-
     private static HashRoot* RootOf(EntryBlock entry) => (HashRoot*)entry.ValueAddress;
 
     /// <summary>A view for enumerating, which needs no hasher.</summary>
-    private static HashView ViewOf(Entry entry) => new(entry.Block, null!);
+    private static HashView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 
     /// <summary>Relative to the first expiry of the hash, plus one; 0: the field does not expire.</summary>
     private static void SaveExpiry(long expireAtMs, long nextExpiryMs, IValueOutput output) =>

@@ -17,10 +17,10 @@ public readonly unsafe ref struct HashView
     private const int DrawsAtRandom = 16;
 
     private readonly EntryBlock _block;
-    private readonly KeyHasher _hasher;
+    private readonly KeyHasher? _hasher;
     private readonly long _nowMs;
 
-    internal HashView(EntryBlock block, KeyHasher hasher, long nowMs = BeforeAll)
+    internal HashView(EntryBlock block, KeyHasher? hasher, long nowMs = BeforeAll)
     {
         Debug.Assert(block.Type == DataType.Hash);
         _block = block;

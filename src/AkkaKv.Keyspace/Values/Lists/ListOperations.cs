@@ -122,8 +122,6 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     internal override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
 
-    internal override string ExampleCommand(string key, int number) => $"RPUSH {key} {number} element-{number:D60}";
-
     private static ListRoot* RootOf(EntryBlock entry) => (ListRoot*)entry.ValueAddress;
 
     private static void SaveNode(ReadOnlySpan<byte> entries, int count, IValueOutput output)

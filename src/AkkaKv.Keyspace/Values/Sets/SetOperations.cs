@@ -89,10 +89,8 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
             output.String(member);
     }
 
-    internal override string ExampleCommand(string key, int number) => $"SADD {key} {number}";
-
     private static SetRoot* RootOf(EntryBlock entry) => (SetRoot*)entry.ValueAddress;
 
     /// <summary>A view for enumerating, which needs no hasher.</summary>
-    private static SetView ViewOf(Entry entry) => new(entry.Block, null!);
+    private static SetView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 }

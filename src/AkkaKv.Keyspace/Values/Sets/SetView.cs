@@ -11,9 +11,9 @@ namespace AkkaKv.Keyspace.Values.Sets;
 public readonly unsafe ref struct SetView
 {
     private readonly EntryBlock _block;
-    private readonly KeyHasher _hasher;
+    private readonly KeyHasher? _hasher;
 
-    internal SetView(EntryBlock block, KeyHasher hasher)
+    internal SetView(EntryBlock block, KeyHasher? hasher)
     {
         Debug.Assert(block.Type == DataType.Set);
         _block = block;

@@ -8,13 +8,14 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>
 /// A large sorted set: a hash table finds an element by its member, a counted tree has them in order. The struct is a way to use a root and holds nothing itself.
 /// </summary>
-internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap heap, KeyHasher hasher)
+/// <remarks>As with <see cref="ElementTable"/>, one that is only read needs no heap, and one that is only walked no hash function.</remarks>
+internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
     public static bool FreeSome(SortedSetRoot* root, NativeHeap heap, ref int budget)
     {
         // The table is freed when the elements are gone and is not asked for any: nothing is hashed.
-        var table = new HashTable(&root->Table, heap, null!);
+        var table = new HashTable(&root->Table, heap, hasher: null);
         return new CountedTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
     }
 
@@ -33,13 +34,13 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     public long Count => root->Tree.Count;
 
     /// <summary>The elements in order.</summary>
-    public CountedTree Tree => new(&root->Tree, heap);
+    public CountedTree Tree => new(&root->Tree, heap!);
 
     /// <summary>The elements by member.</summary>
-    public HashTable Table => new(&root->Table, heap, hasher);
+    public HashTable Table => new(&root->Table, heap!, hasher);
 
     /// <summary>The element of a member, or a null one.</summary>
-    public EntryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, hasher.Hash(member)).Entry;
+    public EntryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, Table.Hash(member)).Entry;
 
     /// <summary>An element's score.</summary>
     public static double ScoreOf(EntryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
@@ -47,7 +48,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     /// <summary>Adds a member that is not there.</summary>
     public void Add(ReadOnlySpan<byte> member, double score)
     {
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         Tree.Insert(score, AddToTable(member, score));
         root->Bytes += heap.UsedBytes - before;
     }
@@ -55,7 +56,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     /// <summary>Adds a member that is not there and comes behind all others.</summary>
     public void Append(ReadOnlySpan<byte> member, double score)
     {
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         Tree.Append(score, AddToTable(member, score));
         root->Bytes += heap.UsedBytes - before;
     }
@@ -64,7 +65,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     public void ChangeScore(EntryBlock element, double score)
     {
         Table.BeforeChange(element);
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         Tree.ChangeScore(ScoreOf(element), element, score);
         Unsafe.WriteUnaligned(element.ValueAddress, score);
         root->Bytes += heap.UsedBytes - before;
@@ -73,7 +74,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     /// <summary>Removes an element.</summary>
     public void Remove(EntryBlock element)
     {
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         Table.BeforeChange(element);
         Tree.Remove(ScoreOf(element), element);
         RemoveFromTable(element);
@@ -83,7 +84,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     /// <summary>Removes the element with so many before it, which there is; nothing is compared.</summary>
     public void RemoveAt(long rank)
     {
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         var element = Tree.At(rank).Element;
         Table.BeforeChange(element);
         Tree.RemoveAt(rank, element);
@@ -94,7 +95,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     /// <summary>Makes room in an empty one for so many elements.</summary>
     public void Reserve(long count)
     {
-        var before = heap.UsedBytes;
+        var before = heap!.UsedBytes;
         Table.Reserve(count);
         root->Bytes += heap.UsedBytes - before;
     }
@@ -102,10 +103,10 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
     private void RemoveFromTable(EntryBlock element)
     {
         var table = Table;
-        var hash = hasher.Hash(element.Key);
+        var hash = Table.Hash(element.Key);
         table.Step();
         table.Remove(hash, table.Find(element, hash));
-        element.FreeBlocks(heap);
+        element.FreeBlocks(heap!);
     }
 
     private EntryBlock AddToTable(ReadOnlySpan<byte> member, double score)
@@ -113,9 +114,9 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap h
         Debug.Assert(Find(member).IsNull);
         var table = Table;
         table.Step();
-        var element = EntryBlock.Create(heap, member, sizeof(double), sizeof(double), expirySpace: false);
+        var element = EntryBlock.Create(heap!, member, sizeof(double), sizeof(double), expirySpace: false);
         Unsafe.WriteUnaligned(element.ValueAddress, score);
-        table.Insert(hasher.Hash(member), element);
+        table.Insert(Table.Hash(member), element);
         return element;
     }
 }

@@ -115,12 +115,10 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
         }
     }
 
-    internal override string ExampleCommand(string key, int number) => $"ZADD {key} {number}.1 member-{number}";
-
     private static SortedSetRoot* RootOf(EntryBlock entry) => (SortedSetRoot*)entry.ValueAddress;
 
     /// <summary>A view for enumerating, which needs neither hasher nor heap.</summary>
-    private static SortedSetView ViewOf(Entry entry) => new(entry.Block, null!, null!);
+    private static SortedSetView ViewOf(Entry entry) => new(entry.Block, heap: null, hasher: null);
 
     private static double ScoreOf(Entry element) => BinaryPrimitives.ReadDoubleLittleEndian(element.Block.Value);
 

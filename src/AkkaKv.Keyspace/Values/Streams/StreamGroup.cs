@@ -9,9 +9,9 @@ public readonly unsafe struct StreamGroup
     public const long UnknownRead = -1;
 
     private readonly EntryBlock _element;
-    private readonly KeyHasher _hasher;
+    private readonly KeyHasher? _hasher;
 
-    internal StreamGroup(EntryBlock element, KeyHasher hasher)
+    internal StreamGroup(EntryBlock element, KeyHasher? hasher)
     {
         _element = element;
         _hasher = hasher;

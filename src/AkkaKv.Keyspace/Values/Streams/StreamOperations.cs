@@ -108,10 +108,8 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     internal override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
 
-    internal override string ExampleCommand(string key, int number) => $"XADD {key} {number}-1 field {number}";
-
     private static StreamRoot* RootOf(EntryBlock entry) => (StreamRoot*)entry.ValueAddress;
 
     /// <summary>A view for enumerating, which needs no hasher.</summary>
-    private static StreamView ViewOf(Entry entry) => new(entry.Block, null!);
+    private static StreamView ViewOf(Entry entry) => new(entry.Block, hasher: null);
 }

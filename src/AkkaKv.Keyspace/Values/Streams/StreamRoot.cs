@@ -55,7 +55,7 @@ internal unsafe struct StreamRoot
                 return false;
         }
 
-        var table = new HashTable(&root->Groups, heap, null!);
+        var table = new HashTable(&root->Groups, heap, hasher: null);
         return table.FreeSome(GroupState.Free, ref budget);
     }
 

@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 public readonly unsafe ref struct StreamView
 {
     private readonly EntryBlock _block;
-    private readonly KeyHasher _hasher;
+    private readonly KeyHasher? _hasher;
 
-    internal StreamView(EntryBlock block, KeyHasher hasher)
+    internal StreamView(EntryBlock block, KeyHasher? hasher)
     {
         Debug.Assert(block.Type == DataType.Stream);
         _block = block;

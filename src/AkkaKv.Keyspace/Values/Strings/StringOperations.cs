@@ -50,6 +50,4 @@ internal sealed class StringOperations : TypeOperations
         command.Argument("PXAT"u8);
         command.Argument(entry.ExpireAtMs);
     }
-
-    internal override string ExampleCommand(string key, int number) => $"APPEND {key} {number}";
 }

@@ -49,10 +49,4 @@ public abstract class TypeOperations
 
     /// <summary>Writes the commands that make the key, with its expiry, on another server, where it may exist with another value.</summary>
     internal abstract void Rewrite(Entry entry, ICommandOutput output);
-
-    /// <summary>
-    /// A command that creates a value (number 0) or adds to it (1, 2, …). The self-test of the table builds small and large values with it and runs every
-    /// other operation on them.
-    /// </summary>
-    internal abstract string ExampleCommand(string key, int number);
 }
