@@ -78,7 +78,13 @@ internal sealed class DepartureChecker
     {
         if (_departures.GetValueOrDefault(node) is not { IsWaiting: true } departure)
             return;
-        if (line.StartsWith("This node stops", StringComparison.Ordinal) || line == "refuses to stop")
+        if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
+        {
+            // Only the nodes of other shards keep it from stopping now.
+            if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
+                _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");
+        }
+        else if (line.StartsWith("This node stops", StringComparison.Ordinal) || line == "refuses to stop")
         {
             _departures.Remove(node);
             if (line.Contains("no sentinel answers", StringComparison.Ordinal) && departure.IsUndisturbed && departure.Witnesses.FirstOrDefault() is { } witness)

@@ -22,6 +22,7 @@ internal sealed class ClusterRun
     private readonly FaultSchedule _faults;
     private readonly Convergence _convergence;
     private readonly AdviceChecker _advice;
+    private readonly RouterEpochChecker _routerEpochs;
     private readonly FaultScene _calmScene;
     private readonly LastingFault? _lasting;
     private readonly HarmlessFaults? _harmless;
@@ -32,6 +33,7 @@ internal sealed class ClusterRun
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new Convergence(world);
         _advice = new AdviceChecker(world);
+        _routerEpochs = new RouterEpochChecker(world);
         _calmScene = new FaultScene(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
         _lasting = LastingFault.Draw(world.Options, _calmScene.Random);
         _harmless = HarmlessFaults.Draw(world.Options, _calmScene.Random);
@@ -143,6 +145,7 @@ internal sealed class ClusterRun
         if (missing is not null && IncrementRepair.TryRun(_world))
             missing = _convergence.Await(RecoveryMaxMs);
         Expect(missing, "convergence");
+        _routerEpochs.Check();
         _faults.Budget.Settle();
         _world.Trace.Note("world", "is in order");
     }

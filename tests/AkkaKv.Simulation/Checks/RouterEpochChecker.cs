@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>
+/// Sentinels that lost their disks count on from the failovers that a running router knows. Otherwise it would ignore their next ones, which shows only after several more failovers.
+/// </summary>
+internal sealed partial class RouterEpochChecker
+{
+    private const long CatchUpMaxMs = 10_000;
+    private const long AskEveryMs = 500;
+
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<(Host Router, string Shard), (HostProcess Process, long Epoch)> _known = [];
+
+    public RouterEpochChecker(ClusterWorld world)
+    {
+        _world = world;
+
+        // A shard that the sentinels have assigned may end, and then nobody counts its failovers.
+        if (world.Options.Layout == Layout.DeclaredShards)
+            world.Logged += OnLogged;
+    }
+
+    /// <summary>To be called when the cluster is in order.</summary>
+    public void Check()
+    {
+        if (_world.SentinelHosts.All(sentinel => sentinel.Disks == 1))
+            return;
+        var ahead = _known.Where(known => known.Value is { Epoch: > 0, Process.Life.IsOver: false }).ToList();
+        for (var endMs = _world.Queue.NowMs + CatchUpMaxMs; ahead.Count > 0; _world.Run(AskEveryMs))
+        {
+            if (_world.Queue.NowMs >= endMs && ahead[0] is var ((router, shard), (_, epoch)))
+                throw new InvariantViolation("epochs", $"{router.Name} forwards to the master of {shard} in epoch {epoch}, and the sentinels count from an earlier one");
+            foreach (var sentinel in _world.SentinelHosts)
+            {
+                _world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
+                    ahead.RemoveAll(known => masters?.Items.Any(master => master[1].Text == known.Key.Shard && EpochOf(master) >= known.Value.Epoch) == true));
+            }
+        }
+    }
+
+    private static long EpochOf(RespValue master) => long.Parse(master.Items.SkipWhile(item => item.Text != "config-epoch").ElementAt(1).Text, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"^Forwarding for (?<shard>\S+) to the master \S+, epoch (?<epoch>\d+)$")]
+    private static partial Regex Forwarding();
+
+    private void OnLogged(Host host, string line)
+    {
+        if (host is { HasRouter: true, Process: { } process } && Forwarding().Match(line) is { Success: true, Groups: var groups })
+            _known[(host, groups["shard"].Value)] = (process, long.Parse(groups["epoch"].Value, CultureInfo.InvariantCulture));
+    }
+}
