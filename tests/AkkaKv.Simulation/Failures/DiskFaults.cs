@@ -15,7 +15,7 @@ internal static class DiskFaults
         new("failing-renames", (scene, host) => Break(scene, host, disk => disk.FailRenames = scene.Random.Pick(0.3, 1))),
         new("wipe", Wipe),
         new("wipe-while-degraded", WipeWhileDegraded) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
-        new("wipe-sentinels", WipeSentinels) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false } },
+        new("wipe-sentinels", (scene, _) => WipeSentinels(scene)) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false } },
         new("crash-in-write", (scene, host) => CrashAt(CrashPoint.InsideWrite, scene, host)),
         new("crash-at-rename", (scene, host) => scene.GroupOf(host).Count(member => (member == host || scene.Random.Chance(0.5)) && CrashAt(CrashPoint.AfterRename, scene, member)) > 0),
     ];
@@ -63,11 +63,12 @@ internal static class DiskFaults
         return isWiped;
     }
 
-    private static bool WipeSentinels(FaultScene scene, Host host)
+    private static bool WipeSentinels(FaultScene scene)
     {
-        if (!host.HasSentinel || !scene.Budget.TryLoseSentinelMajority())
+        if (!scene.Budget.TryLoseSentinelMajority())
             return false;
-        foreach (var sentinel in scene.World.SentinelHosts.Where(sentinel => sentinel == host || scene.Random.Chance(0.8)))
+        var survivor = scene.Random.Chance(0.3) ? scene.Pick(scene.World.SentinelHosts) : null;
+        foreach (var sentinel in scene.World.SentinelHosts.Where(sentinel => sentinel != survivor))
             Erase(scene, sentinel);
         return true;
     }
