@@ -25,7 +25,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     private long _awaitedTicket;
     private long _awaitedSince;
     private bool _isDiskLate;
-    private string _leaseholder = "";
+    private LeaseGrant? _lastGrant;
 
     /// <summary>Gives the monitor an input.</summary>
     public void Step(SentinelInput input)
@@ -114,10 +114,14 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     {
         OpenLink or CloseLink => true,
         SendCommand send => send.Tag is CommandTag.Introduction or CommandTag.Ping or CommandTag.Info,
-        GrantLease grant => grant.Grant.RunId == _leaseholder,
+        GrantLease grant => IsRenewal(grant.Grant),
         HeldAnswer answer => !answer.IsChange && !answer.IsVote,
         _ => false,
     };
+
+    /// <summary>A quorum's epoch is given only once, so a new one must be on the disk first, even for the process that has the lease.</summary>
+    private bool IsRenewal(LeaseGrant grant) =>
+        _lastGrant is { } last && (grant.RunId, grant.Epoch, grant.IsEstablished) == (last.RunId, last.Epoch, last.IsEstablished);
 
     private void Perform()
     {
@@ -139,7 +143,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
                 links.Send(send);
                 break;
             case GrantLease grant:
-                _leaseholder = grant.Grant.RunId;
+                _lastGrant = grant.Grant;
                 _masters[grant.Address].Post(slotMap() is var version && version > 0 ? grant.Grant with { SlotMap = version } : grant.Grant);
                 break;
             case Persist persist:

@@ -1,0 +1,77 @@
+using System.Reflection;
+using AkkaKv.Network;
+using AkkaKv.Node;
+using AkkaKv.Node.SentinelNode;
+using AkkaKv.Sentinel;
+using AkkaKv.Tests.Persistence.Aof;
+using AkkaKv.Tests.Sentinel.World;
+
+namespace AkkaKv.Tests.Fencing;
+
+/// <summary>Which leases a sentinel grants while it cannot write its state.</summary>
+public sealed class LateDiskTests : IMailbox
+{
+    private static readonly LeaseRequest First = new("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1 };
+
+    private readonly List<LeaseGrant> _grants = [];
+    private readonly Queue<PersistState> _writes = new();
+    private readonly MonitorDriver _driver;
+
+    public LateDiskTests()
+    {
+        var monitor = new MonitorProbe(restored: new MasterState("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null)).Monitor;
+        var links = new MonitorLinks(this, DispatchProxy.Create<INetwork, Idle>(), tls: null, new TrafficCounters());
+        _driver = new MonitorDriver(monitor, links, this, () => 0, DispatchProxy.Create<ITurnScheduler, Idle>(), new SteppedMachine());
+        Ask(First);
+        FinishWrites();
+        Assert.Single(_grants);
+        _grants.Clear();
+
+        _driver.Step(new ResetRequested());
+        _driver.OnNotPersisted(new StateNotPersisted("the disk is full"));
+    }
+
+    [Fact]
+    public void The_master_keeps_its_lease()
+    {
+        Ask(First);
+
+        Assert.True(Assert.Single(_grants).LengthMs > 0);
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    public void What_the_same_process_asks_beyond_that_waits_for_the_disk(long epoch, bool establishes)
+    {
+        Ask(First with { Epoch = epoch, Establishes = establishes });
+        Assert.Empty(_grants);
+
+        FinishWrites();
+
+        var grant = Assert.Single(_grants);
+        Assert.Equal((epoch, establishes), (grant.Epoch, grant.IsEstablished));
+    }
+
+    void IMailbox.Post(object message)
+    {
+        if (message is LeaseGrant grant)
+            _grants.Add(grant);
+        else if (message is PersistState write)
+            _writes.Enqueue(write);
+    }
+
+    private void Ask(LeaseRequest request) => _driver.OnLeaseMessage(new LeaseMessageForwarded(request, this));
+
+    private void FinishWrites()
+    {
+        while (_writes.TryDequeue(out var write))
+            _driver.OnPersisted(new StatePersisted(write.Ticket));
+    }
+
+    /// <summary>A network that never connects, and timers that never fire.</summary>
+    public class Idle : DispatchProxy
+    {
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
+    }
+}
