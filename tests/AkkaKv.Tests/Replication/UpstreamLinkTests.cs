@@ -162,6 +162,15 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
+    public void A_master_that_is_silent_for_the_timeout_is_left()
+    {
+        var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
+        Receive(link, "+CONTINUE\r\n");
+        Assert.DoesNotContain("disconnect", Step(link, UpstreamInput.Tick.Instance, 59_999));
+        Assert.Contains("disconnect", Step(link, UpstreamInput.Tick.Instance, 60_000));
+    }
+
+    [Fact]
     public void Stopping_leaves_the_connection_and_says_that_the_stream_ended()
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
