@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Reads the messages between the nodes. A sentinel votes once in an epoch while it keeps its disk, an epoch has one leader, a configuration names one master,
-/// and a version of the slot map has one content.
+/// Reads the messages between the nodes. While a sentinel keeps its disk, it votes once in an epoch and its epochs never go back. An epoch has one leader, which has
+/// a majority's votes; a configuration names one master, and a version of the slot map has one content.
 /// </summary>
 internal sealed class SentinelChecker
 {
@@ -16,14 +16,16 @@ internal sealed class SentinelChecker
     private readonly Dictionary<(Host Voter, int Disk, string Master, long Epoch), string> _votes = [];
     private readonly Dictionary<(string Master, long Epoch), string> _leaders = [];
     private readonly Dictionary<(string Master, long Epoch), string> _configurations = [];
+    private readonly Dictionary<(Host Sender, int Disk, string Master), SentinelHello> _hellos = [];
     private readonly Dictionary<long, SlotMap> _maps = [];
 
     private SentinelChecker(ClusterWorld world) => _world = world;
 
     /// <summary>A majority that has lost its disks counts anew, and so does a shard that begins again under a former name. A forced failover needs no majority.</summary>
-    private bool AreEpochsUnique => RemembersThePast && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
+    private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
-    private bool RemembersThePast => !_world.Counts.ContainsKey("wipe-sentinels");
+    /// <summary>False once a majority of the sentinels has lost its disks.</summary>
+    public static bool RemembersThePast(ClusterWorld world) => !world.Counts.ContainsKey("wipe-sentinels");
 
     public static void Watch(ClusterWorld world) => world.Membership.Sent += new SentinelChecker(world).OnSent;
 
@@ -37,13 +39,15 @@ internal sealed class SentinelChecker
             case VoteReply reply:
                 OnVote(sender, reply, reply.Leader, reply.LeaderEpoch);
                 break;
-            case SentinelHello { Phase: FailoverPhase.Leading } hello when AreEpochsUnique:
-                ExpectOne(_leaders, (hello.MasterName, hello.FailoverEpoch), hello.SenderId, "leaders");
+            case SentinelHello hello when _world.Options.Layout != Layout.FoundShards:
+                CheckEpochs(HostOf(sender), hello);
+                if (hello.Phase == FailoverPhase.Leading && AreEpochsUnique)
+                    CheckLeader(hello);
                 break;
             case MasterChanged { ConfigEpoch: > 0 } change when AreEpochsUnique:
                 ExpectOne(_configurations, (change.MasterName, change.ConfigEpoch), change.Host, "configurations");
                 break;
-            case ShardsTold { Map: { } map } when RemembersThePast:
+            case ShardsTold { Map: { } map } when RemembersThePast(_world):
                 ExpectOne(_maps, map.Version, map, "slot maps");
                 break;
         }
@@ -51,10 +55,34 @@ internal sealed class SentinelChecker
 
     private void OnVote(SimulatedMember sender, PeerMessage message, string candidate, long epoch)
     {
-        var voter = _world.Hosts.First(host => host.Address == sender.Host);
+        var voter = HostOf(sender);
         if (epoch > 0 && _world.Options.Layout != Layout.FoundShards)
             ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
     }
+
+    /// <summary>An epoch that was told before it was on the disk goes back after a crash.</summary>
+    private void CheckEpochs(Host sender, SentinelHello hello)
+    {
+        var key = (sender, sender.Disks, hello.MasterName);
+        if (_hellos.TryGetValue(key, out var last) && (hello.CurrentEpoch < last.CurrentEpoch || hello.ConfigEpoch < last.ConfigEpoch || hello.LeaderEpoch < last.LeaderEpoch))
+            _world.Fail("epochs", $"{sender.Name} said {last}, and now says {hello}");
+        _hellos[key] = hello;
+    }
+
+    private void CheckLeader(SentinelHello hello)
+    {
+        var election = (hello.MasterName, hello.FailoverEpoch);
+        if (!_leaders.ContainsKey(election))
+        {
+            var votes = _votes.Where(vote => (vote.Key.Master, vote.Key.Epoch) == election && vote.Value == hello.SenderId).DistinctBy(vote => vote.Key.Voter).Count();
+            if (2 * votes <= _world.Options.Sentinels)
+                _world.Fail("leaders", $"{hello.SenderId} leads in {election} with {votes} votes of {_world.Options.Sentinels}");
+        }
+
+        ExpectOne(_leaders, election, hello.SenderId, "leaders");
+    }
+
+    private Host HostOf(SimulatedMember member) => _world.Hosts.First(host => host.Address == member.Host);
 
     private void ExpectOne<TKey, TValue>(Dictionary<TKey, TValue> seen, TKey key, TValue value, string checker)
         where TKey : notnull

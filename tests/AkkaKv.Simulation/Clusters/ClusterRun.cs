@@ -17,6 +17,8 @@ internal sealed class ClusterRun
 
     private const long VerificationMaxMs = 180_000;
     private const double TimedFailoverChance = 0.3;
+    private const double PlannedFailoverChance = 0.4;
+    private const double FrozenSentinelsChance = 0.25;
 
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
@@ -42,6 +44,7 @@ internal sealed class ClusterRun
         DepartureChecker.Watch(world);
         SentinelFileChecker.Watch(world);
         StandingChecker.Watch(world, _faults.Budget);
+        WriterChecker.Watch(world);
     }
 
     /// <summary>Runs the world of a seed.</summary>
@@ -116,6 +119,10 @@ internal sealed class ClusterRun
         if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
             throw new InvariantViolation("convergence", "the keys cannot be read through the router");
         _convergence.CompareReplicas();
+        if (PlannedFailover.Fits(_world.Options) && (!_world.Options.HasQuorum || _world.Random.Chance(PlannedFailoverChance)))
+            new PlannedFailover(_world, _convergence).Check();
+        else if (_world.Random.Chance(FrozenSentinelsChance))
+            FrozenSentinels.Check(_world);
     }
 
     private void PlayRound(bool restores)

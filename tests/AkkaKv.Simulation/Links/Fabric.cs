@@ -37,6 +37,9 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
     /// <summary>A connection was made; this is its client's end.</summary>
     public event Action<TcpEnd>? Opened;
 
+    /// <summary>A connection to this host and port was refused, by the host or by a firewall.</summary>
+    public event Action<string, int>? Refused;
+
     public EventQueue Queue => queue;
 
     public SimulationRandom Random => random;
@@ -121,6 +124,7 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
             }
             else if (passage == Passage.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
             {
+                Refused?.Invoke(to, port);
                 queue.After(backUs, () => done(null, true));
             }
             else
