@@ -52,7 +52,7 @@ public sealed record ClientStateRow(ClientState State, AtMasterChange Fate, stri
     internal RequestKind[] SetBy { get; init; } = [];
 }
 
-/// <summary>The list of a client's state. Router, nodes and simulated routers follow it, and a test walks through it.</summary>
+/// <summary>The list of a client's state. Router and nodes follow it, and a test walks through it.</summary>
 public static class ClientStates
 {
     /// <summary>Every piece, once.</summary>
