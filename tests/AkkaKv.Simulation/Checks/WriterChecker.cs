@@ -53,8 +53,9 @@ internal sealed class WriterChecker
         }
 
         var remainingMs = long.Parse(info["write_lease_remaining_ms"], CultureInfo.InvariantCulture);
+        var fromMs = _leases.TryGetValue(host, out var renewed) && renewed.UntilMs >= nowMs ? renewed.FromMs : nowMs;
         if (_returnedAtMs.GetValueOrDefault(host, -1) < info.AskedAtMs)
-            _leases[host] = new Lease(nowMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
+            _leases[host] = new Lease(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
     }
 
     private void OnSent(SimulatedMember sender, object message)
