@@ -17,7 +17,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     private readonly ArrayBufferWriter<byte> _openTransaction = new();
 
     private ClientSession? _session;
-    private int _restoredDatabase;
+    private int _lastDatabase;
     private bool _isExecuting;
     private bool _ackRequested;
     private bool _hasDiverged;
@@ -26,7 +26,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     public FailedCommands Failed { get; } = new(context);
 
     /// <summary>The database that the master's stream has selected.</summary>
-    public int Database => _session?.DatabaseIndex ?? _restoredDatabase;
+    public int Database => _session?.DatabaseIndex ?? _lastDatabase;
 
     /// <inheritdoc/>
     public ConnectionBuffers Buffers => default;
@@ -34,7 +34,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     /// <summary>The stream that the data came from had this database selected.</summary>
     public void RestoreDatabase(int database)
     {
-        _restoredDatabase = database;
+        _lastDatabase = database;
         if (_session is not null)
             _session.DatabaseIndex = database;
     }
@@ -50,9 +50,10 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>Ends the session, if there is one.</summary>
+    /// <summary>Ends the session, if there is one. Its database is remembered: a promotion can be taken back, and the stream then goes on without a SELECT.</summary>
     public void End()
     {
+        _lastDatabase = Database;
         _openTransaction.ResetWrittenCount();
         if (_session is not null)
             context.Engine.Disconnect(_session);
