@@ -6,6 +6,9 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>What a cluster remembers of itself when disks are lost. It has one sentinel, so no other can tell it. The key <c>hello</c> is in slot 866.</summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
+    /// <summary>Time for news to reach every node.</summary>
+    private const long NewsMs = 2_000;
+
     private static readonly ClusterOptions TwoShards = new() { Layout = Layout.DeclaredShards, Shards = 2, Sentinels = 1, HasQuorum = false, DownAfterMs = 30_000 };
 
     [Fact]
@@ -70,12 +73,15 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
 
         AwaitReply("OK", first, "SET", "hello", "anew");
         AwaitRedirection(second, first);
+
+        // The router remembers the lost shard's master of epoch 1.
+        AwaitLog(Router, $"to the master {first.Plan.DataAddress}, epoch 2");
     }
 
     [Fact]
     public void A_sentinel_that_lost_its_disk_finds_a_shard_whose_master_lost_its_disk_too()
     {
-        Start(new() { Layout = Layout.FoundShards, Sentinels = 1, DownAfterMs = 30_000 });
+        Start(new() { Layout = Layout.FoundShards, Sentinels = 1 });
         Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
         var master = MasterOf("shard1");
         Host[] all = [Sentinel, .. World.DataHosts];
@@ -88,10 +94,33 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
         Await("the key at a new master", () => World.DataHosts.Except([master]).Any(node => Ask(node, "GET", "hello") == "kept"));
     }
 
+    [Fact]
+    public void An_empty_node_without_a_quorum_that_answers_at_the_masters_address_is_replaced()
+    {
+        List<string> settings = [];
+        Start(new() { Sentinels = 1, DownAfterMs = 5_000, DataTuning = settings });
+        Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
+        var master = Master;
+
+        // The sentinel does not see the port closed.
+        Pause(Sentinel);
+        Kill(master);
+        master.Wipe();
+        settings.Add("replication.quorum.nodes=[]");
+        Restart(master);
+        World.Run(100);
+        Resume(Sentinel);
+
+        AwaitLog(Sentinel, "it belongs to no quorum");
+        AwaitReply("kept", Router, "GET", "hello");
+    }
+
     private void HandOver(Host master, Host successor, Host bystander)
     {
         AwaitReply($"ip={successor.Address},port={Topology.DataPort},state=online", master, "INFO", "replication");
         AwaitReply("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
+        Await("the new master at the sentinel", () => MasterOf("shard1") == successor);
+        World.Run(NewsMs);
         AwaitRedirection(bystander, successor);
     }
 
