@@ -161,6 +161,29 @@ public sealed class SimulatedDiskTests
     }
 
     [Fact]
+    public void Zeros_at_the_end_of_a_file_last_until_a_power_cut()
+    {
+        DurableFiles.Write(_disk.Mount(), "/d/a", [1, 2]);
+
+        Assert.Equal("/d/a", _disk.ZeroEnd(_ => true, lengthMax: 1));
+        Assert.Equal([1, 0], _disk.Mount().ReadAllBytes("/d/a"));
+        _disk.PowerCut();
+        Assert.Equal([1, 2], _disk.Mount().ReadAllBytes("/d/a"));
+    }
+
+    [Fact]
+    public void A_process_that_dies_inside_a_write_leaves_only_a_part_of_it() => Assert.Equal(["", "a", "ab"], Outcomes(
+        (disk, view) =>
+        {
+            using var file = view.Open("/d/a", FileMode.Create, FileAccess.Write);
+            disk.CrashAfter(1, disk.Unmount, CrashPoint.InsideWrite);
+            file.Write("abc"u8, 0);
+            DurableFiles.Sync(disk.Mount(), "/d/a");
+            disk.Mount().SyncDirectory("/d");
+        },
+        view => view.ReadAllText("/d/a")));
+
+    [Fact]
     public void A_backup_is_restored_in_part_or_whole()
     {
         var view = _disk.Mount();
