@@ -9,6 +9,7 @@ namespace AkkaKv.Node.Durability;
 internal sealed class QuorumFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "quorum.json");
+    private bool _isUnsynced;
 
     /// <summary>Where it is.</summary>
     public string FilePath => _file.FilePath;
@@ -47,6 +48,32 @@ internal sealed class QuorumFile(IDisk disk, string directory)
             _file.Write(bytes);
         else
             _file.WriteWithoutSync(bytes);
+        _isUnsynced = !isDurable;
+    }
+
+    /// <summary>
+    /// Fsyncs what the last <see cref="Write"/> did not, while clients go on. Otherwise a loss of power could destroy the file long afterwards, and after an accepted loss the node would
+    /// rank below one with older data.
+    /// </summary>
+    public void SyncInBackground(IWorkers workers)
+    {
+        if (!_isUnsynced)
+            return;
+        _isUnsynced = false;
+        workers.RunLong("quorum-fsync", TrySync);
+    }
+
+    private void TrySync()
+    {
+        try
+        {
+            DurableFiles.Sync(disk, FilePath);
+            disk.SyncDirectory(directory);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // No acknowledged write depends on it: a file that is missing or damaged claims nothing.
+        }
     }
 }
 

@@ -317,6 +317,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void Cron()
     {
         _journal?.Retry(Now);
+        _file.SyncInBackground(_machine.Workers);
         _replacement.LookAtProblem(_leadership is null ? null : Problem, IsBlocked, Now);
         _watch.Look(_isLoaded ? _leadership : null, _fence, _log, Now);
         _replacement.LookForSuperior(_leadership, Now);

@@ -24,6 +24,24 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
+    public void Nodes_that_lost_power_after_a_failover_still_outrank_one_with_older_data()
+    {
+        Start(new ClusterOptions { AppendFsync = "everysec" });
+        var (former, others) = (Master, Replicas);
+        Kill(former);
+        AwaitReply("OK", Router, "SET", "key", "after the failover");
+        World.Run(3_000);
+
+        Array.ForEach(others, node => node.CutPower());
+        Restart(former);
+        foreach (var node in others)
+            AwaitLog(node, "the machine has restarted");
+        Await("all three in the plan", () => Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Count(line => line.Text.Contains(": epoch", StringComparison.Ordinal)) == 3);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
+        AwaitReply("after the failover", Router, "GET", "key");
+    }
+
+    [Fact]
     public void A_node_that_returns_after_an_accepted_loss_keeps_a_snapshot_of_what_it_had_in_memory()
     {
         Start(InMemory);
