@@ -91,6 +91,13 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
             _counting.TryAdd(heard.ShardName, members);
     }
 
+    /// <summary>A node that has not heard from a master since it lost its data names the members of its configuration. They may be out of date, so they only keep spares from other shards.</summary>
+    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
+    {
+        if (_nodes.TryGetValue(node, out var heard))
+            _nodes[node] = heard with { ConfiguredMembers = members };
+    }
+
     /// <summary>A master says who counts in its quorum, and is told who is to.</summary>
     public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
     {
@@ -270,7 +277,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     private Placement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view)
     {
         var names = _names.Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
-        if (NodePlacement.Plan(incomplete, [.. spares.Where(spare => ShardThatCountsOn(spare, view) is null && !IsNamedAsMaster(spare, view))], nodesPerShard, names) is not { } placement)
+        var free = spares.Where(spare => ShardThatCountsOn(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayCount(spare, view));
+        if (NodePlacement.Plan(incomplete, [.. free], nodesPerShard, names) is not { } placement)
             return null;
         if (placement.Newcomers.Count < placement.Nodes.Count)
             return placement with { Nodes = Around(placement) };
@@ -282,6 +290,10 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
     private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
+
+    /// <summary>Whether a spare may be a member of a quorum that this sentinel has not heard of since its start.</summary>
+    private bool MayCount(ShardNode spare, ClusterView view) => _nodes.Values.Any(node =>
+        node.ConfiguredMembers.Contains(spare.ToString()) && !_counting.ContainsKey(node.ShardName) && HasSlots(node.ShardName, view) && effects.IsWatched(node.ShardName));
 
     /// <summary>A master that has lost its disk goes to no other shard before it is replaced: its shard's clients and replicas are still sent to its address.</summary>
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) => view.Shards.Any(shard => shard.Master.Id == spare.Id && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
@@ -401,5 +413,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     {
         /// <summary>When it was given a place that it does not speak of yet.</summary>
         public long PlacedAt { get; init; } = long.MinValue / 2;
+
+        public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
     }
 }

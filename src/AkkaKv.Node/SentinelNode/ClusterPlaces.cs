@@ -47,6 +47,8 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
             return;
         var node = new ShardNode(status.Host, status.Port);
         Places.HearStanding(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : [], view);
+        if (quorum.Epoch == 0)
+            Places.HearConfiguredMembers(node, quorum.Members);
         if (status.IsMaster)
             Places.Hear(node, quorum.Members, view, now);
     }

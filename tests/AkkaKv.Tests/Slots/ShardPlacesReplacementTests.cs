@@ -66,6 +66,18 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
+    public void A_wiped_member_founds_no_other_shard_while_only_a_node_without_data_names_it()
+    {
+        Start(inShard: Nodes[1..2], spares: [Nodes[0], .. Nodes[2..5]]);
+        Run(ViewOf(Nodes[..2]), 500);
+        _places.HearConfiguredMembers(Nodes[1], _members);
+
+        Run(ViewOf(Nodes[..2]), 10_000);
+
+        Assert.Equal("", _shards[Nodes[2]]);
+    }
+
+    [Fact]
     public void Members_do_not_begin_anew_when_all_have_lost_their_disks()
     {
         Start(inShard: Nodes[..1], spares: []);
