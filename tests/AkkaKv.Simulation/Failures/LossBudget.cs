@@ -95,6 +95,10 @@ internal sealed class LossBudget
     {
         if (!host.HasData || !_world.Options.HasQuorum)
             return;
+
+        // A removed node that is started again has given up its place.
+        if (!host.IsWanted)
+            _members.Remove(host);
         if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: KeptBy.Memory, EndedAt: null })
             Suspect(host, 0);
     }

@@ -34,12 +34,13 @@ internal static class MoveFaults
                 return;
 
             // A handover is given up if the target needs 2 s to answer.
-            client.ExtraDelayUs = 1000 * scene.Random.Pick(50, 150, 150, 500, 1_200);
+            client.ExtraDelayUs = 1000 * scene.Random.Pick(50, 150, 150, 700, 1_000, 1_500);
             slowed.Add(client);
         }
     }
 
-    private static bool DuringMoves(FaultScene scene, Func<string, double> chanceOf, Action<FaultScene, WatchedMove, Host> strike)
+    /// <summary>Until the world is healed, strikes with a chance whenever a move enters a state. The action gets the move and its target.</summary>
+    public static bool DuringMoves(FaultScene scene, Func<string, double> chanceOf, Action<FaultScene, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
         scene.RepairWhenHealed(() => scene.World.Moves.Entered -= OnEntered);

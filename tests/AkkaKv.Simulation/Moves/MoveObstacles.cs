@@ -16,7 +16,7 @@ internal static class MoveObstacles
 
     public static readonly Fault[] All =
     [
-        new("little-memory", (scene, _) => ForAWhile(scene, LimitMemory)) { ChanceMin = 0.2, LastsAllRound = true },
+        new("little-memory", (scene, _) => LimitMemory(scene)) { ChanceMin = 0.2, LastsAllRound = true },
         new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
 
         // With found shards the cluster cannot come to rest without moves.
@@ -52,6 +52,10 @@ internal static class MoveObstacles
         return true;
     }
 
+    /// <summary>Masters run short of memory at some time, and targets when an import is about to fill it.</summary>
+    private static bool LimitMemory(FaultScene scene) =>
+        ForAWhile(scene, LimitMemory) && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));
+
     private static void LimitMemory(FaultScene scene, Host master)
     {
         long? usedBytes = null;
@@ -59,7 +63,7 @@ internal static class MoveObstacles
             usedBytes = reply is { IsError: false } ? long.Parse(new NodeInfo(reply.Text, 0)["used_memory"], CultureInfo.InvariantCulture) : null);
         scene.Later(RetryMs, () =>
         {
-            if (usedBytes + scene.Random.Pick(-20_000, 0, 20_000, 200_000) is > 0 and var limit)
+            if (usedBytes + scene.Random.Pick(-60_000, -20_000, 0, 20_000, 200_000) is > 0 and var limit)
                 Change(scene, master, ["CONFIG", "SET", "maxmemory", $"{limit}"], ["CONFIG", "SET", "maxmemory", $"{scene.World.Options.MaxMemoryBytes}"]);
         });
     }

@@ -19,7 +19,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
     {
         if (_session is not { } session)
         {
-            Begin((pauseMs * random.Pick(2, 3, 8)) + context.ClockMarginMs, next);
+            Begin((pauseMs * random.Pick(2, 2, 3, 8)) + context.ClockMarginMs, next);
         }
         else if (_renewalsLeft-- > 0)
         {
@@ -50,7 +50,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
         {
             if (session.Check(answer) && Renews)
             {
-                (_session, _renewalsLeft) = (session, random.Pick(0, 0, 3, 20, 60));
+                (_session, _renewalsLeft) = (session, random.Pick(0, 3, 20, 60));
                 _earlier.Add(session);
             }
             next();
