@@ -91,6 +91,7 @@ internal sealed class ClusterRun
         _world.Start();
         Expect(_convergence.Await(StartMaxMs), "start");
         _world.Workload.Start();
+        BackupRestore.WatchStaleRecords(_world);
         HandoverChecker.Watch(_world);
         MetadataChecker.Start(_world);
         NewNodeChecker.Start(_world);

@@ -55,6 +55,18 @@ internal sealed class BackupRestore
         return true;
     }
 
+    /// <summary>A node that went on while it could not write <c>quorum.json</c> may take its own files for a backup after a crash. The operator then does what its log says.</summary>
+    public static void WatchStaleRecords(ClusterWorld world)
+    {
+        HashSet<Host> stale = [];
+        world.Logged += (host, line) => _ = line.Contains("quorum.json cannot be written", StringComparison.Ordinal) && stale.Add(host);
+        world.Ended += host =>
+        {
+            if (stale.Remove(host))
+                DeleteRecordWhenAsked(world, host);
+        };
+    }
+
     public void Restore()
     {
         _world.Count("restore");
