@@ -85,7 +85,7 @@ internal sealed class SimulatedCluster
 
         if (!member.HasJoined)
         {
-            member.HasJoined = !(NeedsConvergence && _fabric.HasRules) && side.Exists(other => member.Seeds.Contains(other.SelfAddress) && (other.HasJoined || other == member));
+            member.HasJoined = !(NeedsConvergence && _fabric.HasRulesFor(member.Port)) && side.Exists(other => member.Seeds.Contains(other.SelfAddress) && (other.HasJoined || other == member));
             return;
         }
 

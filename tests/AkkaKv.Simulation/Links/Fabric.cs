@@ -67,6 +67,8 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
         return Passage.Open;
     }
 
+    public bool HasRulesFor(int port) => _rules.Exists(rule => (rule.Port ?? port) == port);
+
     public bool IsOpenBothWays(string one, string other, int port) => Check(one, other, port) == Passage.Open && Check(other, one, port) == Passage.Open;
 
     public void Add(IEnumerable<Rule> rules) => _rules.AddRange(rules);
