@@ -155,7 +155,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && GoesOn(other, now)))
         {
             if (!HasRelief(shard, view, now))
-                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LeaveVerdict.Go;
+                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
             _relieved[shard.Name] = now;
             return LeaveVerdict.Stay;
         }
@@ -210,6 +210,13 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         var waiting = _nodes.Where(node => node.Value.ShardName.Length == 0 && now - node.Value.HeardAt < SilenceMaxMs).Select(node => node.Key.ToString()).Order(StringComparer.Ordinal).ToList();
         if (waiting.Count > 0)
             yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is" : "are")} left over; {nodesPerShard} make a shard";
+    }
+
+    /// <summary>The whole cluster seems to stop. An operator who only meant to remove this node must learn that it is still needed.</summary>
+    private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
+    {
+        effects.Say($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
+        return LeaveVerdict.Go;
     }
 
     /// <summary>The first slot map names the shards that there are when their masters are known.</summary>

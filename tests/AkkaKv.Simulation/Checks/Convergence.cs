@@ -77,6 +77,8 @@ internal sealed class Convergence(ClusterWorld world)
 
         if (spares >= world.Options.NodesPerShard)
             return $"{spares} data nodes have no shard";
+        if (world.Options.Layout == Layout.FoundShards && world.Monitoring.UnservedShards.FirstOrDefault() is { } unserved)
+            return $"{unserved} has slots and no master that serves";
         var shards = world.DataHosts.Select(node => node.Plan.Shard).Distinct().Count();
         return world.Options.Layout != Layout.FoundShards && world.Monitoring.Masters.Count() != shards
             ? $"{shards} shards have these masters: {string.Join(' ', world.Monitoring.Masters.Select(master => master.Name))}"

@@ -1,5 +1,8 @@
+using AkkaKv.Node.Cluster;
 using AkkaKv.Sentinel;
+using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -37,12 +40,18 @@ internal sealed class Monitoring(ClusterWorld world)
     private const long TimeoutMs = 1_000;
 
     private readonly Dictionary<Host, NodeInfo> _infos = [];
+    private readonly Dictionary<string, string> _shardNames = [];
+    private SlotMap? _map;
 
     /// <summary>A node has answered.</summary>
     public event Action<Host, NodeInfo>? Heard;
 
     /// <summary>The masters that serve.</summary>
     public IEnumerable<Host> Masters => world.DataHosts.Where(host => InfoOf(host) is { IsMaster: true, IsAtWork: true });
+
+    /// <summary>The shards that have slots, by the map that a sentinel sent last, and no master that serves.</summary>
+    public IEnumerable<string> UnservedShards =>
+        _map?.Shards.Where(shard => _map.RangesOf(shard).Count > 0 && !Masters.Any(master => _shardNames.GetValueOrDefault(master.Address) == shard)) ?? [];
 
     /// <summary>The last answer; null if the last question got none, or the process has ended since.</summary>
     public NodeInfo? InfoOf(Host host) => _infos.GetValueOrDefault(host);
@@ -62,8 +71,17 @@ internal sealed class Monitoring(ClusterWorld world)
     public void Start()
     {
         world.Ended += host => _infos.Remove(host);
+        world.Membership.Sent += OnSent;
         foreach (var host in world.Hosts.Where(host => host.HasData))
             Poll(host, world.Cli.Connect(host, Topology.DataPort));
+    }
+
+    private void OnSent(SimulatedMember sender, object message)
+    {
+        if (message is NodeAnnouncement announcement)
+            _shardNames[sender.Host] = announcement.MasterName;
+        else if (message is ShardsTold { Map: { } map })
+            _map = map;
     }
 
     private void Poll(Host host, Workloads.ClientLink link)

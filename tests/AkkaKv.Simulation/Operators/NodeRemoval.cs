@@ -2,12 +2,14 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>An operator stops a node for good. If it ends without the sentinels' consent, because it is killed or gives up waiting, it is started again.</summary>
+/// <summary>
+/// An operator stops a node for good. It is started again if it ends without the sentinels' consent, because it is killed or gives up waiting, or if a sentinel logs that its slots have not moved.
+/// </summary>
 internal sealed class NodeRemoval
 {
     private readonly ClusterWorld _world;
     private readonly Host _node;
-    private bool _hasGivenUp;
+    private bool _isNeeded;
     private bool _hasStopped;
 
     private NodeRemoval(ClusterWorld world, Host node) => (_world, _node) = (world, node);
@@ -23,9 +25,10 @@ internal sealed class NodeRemoval
 
     private void OnLogged(Host host, string line)
     {
+        _isNeeded |= line.StartsWith($"{_node.Plan.DataAddress} may stop, but", StringComparison.Ordinal);
         if (host != _node)
             return;
-        _hasGivenUp |= line.StartsWith("This node stops", StringComparison.Ordinal);
+        _isNeeded |= line.StartsWith("This node stops", StringComparison.Ordinal);
         _hasStopped |= line == $"{host.Name} has stopped";
     }
 
@@ -35,6 +38,6 @@ internal sealed class NodeRemoval
             return;
         _world.Logged -= OnLogged;
         _world.Ended -= OnEnded;
-        host.IsWanted = _hasGivenUp || !_hasStopped;
+        host.IsWanted = _isNeeded || !_hasStopped;
     }
 }

@@ -10,6 +10,8 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     private static readonly Shard Leaving = ShardAt("shard2", 7000);
     private static readonly ClusterView View = new(SlotMap.Even(["shard1", "shard2"]), [ShardAt("shard1", 6000), Leaving]);
 
+    private readonly List<string> _log = [];
+
     [Fact]
     public void The_first_replica_that_asks_stays_when_the_others_of_its_shard_follow()
     {
@@ -119,6 +121,19 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         Assert.Equal(expected, places.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
     }
 
+    [Fact]
+    public void The_log_names_a_node_that_stops_although_its_slots_have_not_moved()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        var view = new ClusterView(View.Map, [Leaving]);
+        foreach (var node in Leaving.Nodes)
+            places.MayLeave(node, Leaving.Name, 0, view, StopAt);
+
+        Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 1_000));
+
+        Assert.StartsWith("127.0.0.1:7000 may stop, but shard2 keeps its slots", Assert.Single(_log));
+    }
+
     void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node changes its place.");
 
     void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
@@ -133,7 +148,11 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
 
     void IPlaceEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IPlaceEffects.Say(string text) => Assert.Contains(Leaving.Name, text);
+    void IPlaceEffects.Say(string text)
+    {
+        Assert.Contains(Leaving.Name, text);
+        _log.Add(text);
+    }
 
     private ShardPlaces Sentinel(int turn, long startedAt)
     {
