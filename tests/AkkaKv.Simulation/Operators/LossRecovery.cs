@@ -45,7 +45,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         {
             foreach (var master in masters?.Items ?? [])
             {
-                if (!world.Monitoring.Masters.Any(host => host.Address == master[3].Text))
+                if (!world.Hosts.Any(host => host.Address == master[3].Text && world.Monitoring.InfoOf(host) is { IsMaster: true, IsAtWork: true }))
                     world.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
                 if (world.Options.Layout == Layout.FoundShards && HasNoShard(master[3].Text))
                     RemoveIfEmpty(sentinel, master[1].Text);

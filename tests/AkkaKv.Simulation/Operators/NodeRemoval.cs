@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -19,6 +20,7 @@ internal sealed class NodeRemoval
         var removal = new NodeRemoval(world, node);
         world.Logged += removal.OnLogged;
         world.Ended += removal.OnEnded;
+        world.Moves.Entered += removal.OnMoveChanged;
         node.IsWanted = false;
         node.Terminate();
     }
@@ -32,12 +34,22 @@ internal sealed class NodeRemoval
         _hasStopped |= line == $"{host.Name} has stopped";
     }
 
+    /// <summary>Fewer shards may have too little memory for all keys. The failed move says so, and the operator lifts the limit.</summary>
+    private void OnMoveChanged(WatchedMove move)
+    {
+        if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal) || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
+            return;
+        foreach (var node in _world.DataHosts)
+            _world.Cli.Order(node, ["CONFIG", "SET", "maxmemory", "0"]);
+    }
+
     private void OnEnded(Host host)
     {
         if (host != _node)
             return;
         _world.Logged -= OnLogged;
         _world.Ended -= OnEnded;
+        _world.Moves.Entered -= OnMoveChanged;
         host.IsWanted = _isNeeded || !_hasStopped;
     }
 }
