@@ -44,11 +44,12 @@ internal static class GroupFaults
     {
         var (world, random) = (scene.World, scene.Random);
         var (spreadMs, spareRouters) = (random.Pick(300, 3_000, 3_000), random.Chance(0.5));
+        var early = world.DataHosts.GroupBy(node => node.Plan.Shard).Select(shard => random.Chance(0.7) ? shard.First() : scene.Pick(shard)).ToList();
         foreach (var host in world.Hosts.Where(host => !host.HasSentinel && !(host.HasRouter && spareRouters)))
         {
-            // Most end late, because a shard takes writes only as long as its majority runs.
-            var leftMs = random.Between(0, random.Chance(0.35) ? spreadMs : spreadMs / 10);
-            scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + DowntimeMaxMs, () => scene.Cause("kill", host)));
+            // Only one node of a shard ends early, mostly its first, because a shard takes writes only as long as its majority runs.
+            var leftMs = early.Contains(host) ? spreadMs : random.Between(0, spreadMs / 20);
+            scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + (early.Contains(host) ? 1 : DowntimeMaxMs), () => scene.Cause("kill", host)));
         }
 
         scene.Later(spreadMs, () => scene.Lasting(0, DowntimeMaxMs, () => scene.Cause("wipe-sentinels", scene.Pick(world.SentinelHosts)!)));
