@@ -217,6 +217,17 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public void The_client_of_a_router_is_served_as_one_while_its_broken_connection_still_has_its_number()
+    {
+        _node.Line("CLIENT ROUTED 77");
+        TestClient again = _node.Connect();
+
+        Assert.StartsWith("(error) ERR another connection", again.Line("CLIENT ROUTED 77"));
+
+        Assert.Equal("OK", again.Line("MSET hello 1 bar 2"));
+    }
+
+    [Fact]
     public void The_slots_are_told_with_their_nodes_without_those_that_are_down()
     {
         string own = $"\"10.0.0.1\", 7001, \"{Self.Id}\"";

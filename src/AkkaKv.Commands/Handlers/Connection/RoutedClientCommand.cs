@@ -17,16 +17,17 @@ internal static class RoutedClientCommand
             return;
         }
 
+        // The client's broken connection may still hold the number. The router then goes on without it, and relies on all the rest.
+        context.Session.IsRouted = true;
+
+        // What the client wrote at an earlier master came before this connection.
+        context.Session.WriteOffset = context.Engine.Replication.Offset;
         if (!context.Engine.Sessions.TryRename(context.Session, id))
         {
             context.Reply.Error("ERR another connection has that client-id, or this one is in use already"u8);
             return;
         }
 
-        context.Session.IsRouted = true;
-
-        // What the client wrote at an earlier master came before this connection.
-        context.Session.WriteOffset = context.Engine.Replication.Offset;
         context.Reply.Ok();
     }
 }
