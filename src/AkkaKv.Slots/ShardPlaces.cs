@@ -24,7 +24,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <summary>Nodes that are started or stopped together are to be seen together.</summary>
     private const long GatherMs = 1_000;
 
-    /// <summary>A sentinel that has just started lets no node stop: it has yet to hear of the shards and their quorums.</summary>
+    /// <summary>A sentinel that has just started lets no node stop and forgets no shard: it has yet to hear of the shards and their quorums.</summary>
     private const long WarmUpMs = 3_000;
 
     /// <summary>So much later than the sentinel before it each one acts.</summary>
@@ -353,7 +353,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
             _emptySince.TryAdd(shard.Name, now);
             var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + _turnMs;
-            if ((left.Count == 0 && (isLate || !isNew)) || IsElsewhere(shard, now))
+            if ((left.Count == 0 && (isLate || (!isNew && now - _startedAt >= WarmUpMs))) || IsElsewhere(shard, now))
             {
                 effects.Say($"{shard.Name} has no slots and no nodes any more, and is forgotten");
                 _emptySince.Remove(shard.Name);
@@ -387,12 +387,13 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     public bool GoesOn(Shard shard, long now) => IsMajority(shard, Staying(shard, now));
 
     /// <summary>
-    /// Whether another shard may yet take a shard's slots: one of its nodes keeps running, or its nodes are down without having been told to stop. If no data node at all keeps running, the whole cluster is stopping.
+    /// Whether another shard may yet take a shard's slots: one of its nodes or a spare that is kept for it keeps running, or its nodes are down without having been told to stop.
+    /// If no data node at all keeps running, the whole cluster is stopping.
     /// </summary>
     private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
         var running = _nodes.Where(node => now - node.Value.HeardAt < SilenceMaxMs && !_leaving.ContainsKey(node.Key)).Select(node => node.Value.ShardName).ToList();
-        return running.Exists(name => name.Length > 0 && name != shard.Name)
+        return running.Exists(name => name != shard.Name)
             || (running.Count > 0 && view.Shards.Any(other => other.Name != shard.Name && IsMajority(other, other.Nodes.Where(node => !_leaving.ContainsKey(node with { IsDown = false })))));
     }
 

@@ -122,6 +122,33 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     }
 
     [Fact]
+    public void A_shard_waits_while_a_spare_runs_that_is_kept_for_another_shard()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        var other = View.Shards[0];
+        places.Hear(other.Master, other.Name, StopAt);
+        places.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
+        var view = new ClusterView(View.Map, [other with { Replicas = [] }, Leaving]);
+        foreach (var node in Leaving.Nodes)
+            places.MayLeave(node, Leaving.Name, 0, view, StopAt + 10_000);
+
+        places.Hear(other.Master, "", StopAt + 10_000);
+
+        Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
+    }
+
+    [Fact]
+    public void A_sentinel_that_has_just_started_forgets_no_shard_whose_nodes_it_has_yet_to_hear()
+    {
+        var places = new ShardPlaces(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
+        var emptied = View.Map!.With(View.Map.RangesOf(Leaving.Name), "shard1");
+
+        places.Look(new ClusterView(emptied, View.Shards), isNew: false, StopAt);
+
+        Assert.Empty(_log);
+    }
+
+    [Fact]
     public void The_log_names_a_node_that_stops_although_its_slots_have_not_moved()
     {
         var places = Sentinel(turn: 0, startedAt: 0);
@@ -144,7 +171,7 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
 
     bool IPlaceEffects.IsRemoved(string shardName) => false;
 
-    void IPlaceEffects.End(string shardName) => Assert.Fail("Both shards have slots.");
+    void IPlaceEffects.End(string shardName) => Assert.Fail("Both shards have nodes.");
 
     void IPlaceEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
