@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Mutations;
 /// <param name="output">Gets the table, a row at a time.</param>
 internal sealed partial class MutantHunt(TextWriter output)
 {
-    private static readonly TimeSpan RunTimeMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RunTimeMax = TimeSpan.FromMinutes(4);
 
     /// <summary>False if one was not found.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)

@@ -21,31 +21,43 @@ internal sealed partial class WorldHunt(int from, int worlds, TextWriter output)
     {
         using var sources = new SourceCopy();
         var found = 0;
-        await output.WriteLineAsync("| mistake | seed | worlds tried | checker |\n|---|---|---|---|");
+        await output.WriteLineAsync("| mistake | seed | worlds tried | checker | seeds that fail without it |\n|---|---|---|---|---|");
         foreach (var mutant in mutants)
         {
-            var written = await HuntAsync(sources, mutant);
-            var failure = Failure().Matches(written).MinBy(match => long.Parse(match.Groups["seed"].Value, CultureInfo.InvariantCulture));
-            var seed = failure?.Groups["seed"].Value;
-            var counts = seed is not null && (await SimulateAsync(sources, "--seed", seed)).ExitCode == 0;
-            found += counts ? 1 : 0;
-            var verdict = counts ? seed : seed is null ? "**none**" : $"**{seed} fails without the mutant, too**";
-            await output.WriteLineAsync($"| {mutant.Name} | {verdict} | {Summary().Match(written).Groups["count"].Value} | {failure?.Groups["checker"].Value} |");
+            var (failure, tried, failingAnyway) = await HuntAsync(sources, mutant);
+            found += failure is null ? 0 : 1;
+            await output.WriteLineAsync(
+                $"| {mutant.Name} | {failure?.Groups["seed"].Value ?? "**none**"} | {tried} | {failure?.Groups["checker"].Value} | {string.Join(' ', failingAnyway)} |");
         }
         await output.WriteLineAsync($"\n{found} of {mutants.Count} found");
         return found == mutants.Count;
     }
 
-    private async Task<string> HuntAsync(SourceCopy sources, Mutant mutant)
+    private static long SeedOf(Match failure) => long.Parse(failure.Groups["seed"].Value, CultureInfo.InvariantCulture);
+
+    private async Task<(Match? Failure, int Tried, List<long> FailingAnyway)> HuntAsync(SourceCopy sources, Mutant mutant)
     {
-        using var built = await sources.BuildMutantAsync(mutant, Simulator);
-        return (await SimulateAsync(sources, "--seeds", Text(worlds), "--from", Text(from), "--with", mutant.Worlds ?? "", "--until-failure")).Output;
+        var (next, tried, failingAnyway) = ((long)from, 0, new List<long>());
+        while (tried < worlds)
+        {
+            string written;
+            using (await sources.BuildMutantAsync(mutant, Simulator))
+                written = (await SimulateAsync(sources, "--seeds", Text(worlds - tried), "--from", Text(next), "--with", mutant.Worlds ?? "", "--until-failure")).Output;
+            tried += Summary().Match(written) is { Success: true } summary ? int.Parse(summary.Groups["count"].Value, CultureInfo.InvariantCulture) : 0;
+            if (Failure().Matches(written).MinBy(SeedOf) is not { } failure)
+                break;
+            if ((await SimulateAsync(sources, "--seed", Text(SeedOf(failure)))).ExitCode == 0)
+                return (failure, tried, failingAnyway);
+            failingAnyway.Add(SeedOf(failure));
+            next = SeedOf(failure) + 1;
+        }
+        return (null, tried, failingAnyway);
     }
 
     private static Task<(int ExitCode, string Output)> SimulateAsync(SourceCopy sources, params string[] arguments) =>
         sources.RunAsync(RunTimeMax, "dotnet", [SourceCopy.AssemblyOf(Simulator), .. arguments]);
 
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     [GeneratedRegex(@"^seed (?<seed>\d+) failed: (?<checker>[^:\n]+)", RegexOptions.Multiline)]
     private static partial Regex Failure();
