@@ -31,6 +31,18 @@ internal abstract record AofOrder(long Offset)
         }
     }
 
+    /// <summary>Somebody learns that the disk has the stream up to an offset.</summary>
+    /// <param name="Offset">The offset.</param>
+    /// <param name="Done">Called on the writer's thread.</param>
+    internal sealed record Report(long Offset, Action Done) : AofOrder(Offset)
+    {
+        public override IAofFile Perform(IAofFile file)
+        {
+            Done();
+            return file;
+        }
+    }
+
     /// <summary>The stream ends.</summary>
     /// <param name="Offset">Here.</param>
     internal sealed record End(long Offset) : AofOrder(Offset)

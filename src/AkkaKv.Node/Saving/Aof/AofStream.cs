@@ -117,13 +117,23 @@ internal sealed class AofStream
         _writer.Wake();
     }
 
-    /// <summary>The stream goes on in another file from here.</summary>
+    /// <summary>
+    /// The stream goes on in another file from here. If the old one ends with a place, the new one has it on the disk before <paramref name="done"/> is called: a base states no place, so the
+    /// files that remain after a rewrite would have none.
+    /// </summary>
+    /// <param name="open">Makes the file; if it throws, the old one goes on.</param>
+    /// <param name="done">Called on the writer's thread with what went wrong, or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)
     {
+        var last = _notedAt == EndOffset ? _place : null;
         _annotatedSecond = 0;
         _place = null;
         _doubtsAtSwitch = _writer.Doubts;
-        _writer.Add(new AofOrder.Switch(EndOffset, open, done));
+        string? problem = null;
+        _writer.Add(new AofOrder.Switch(EndOffset, open, error => problem = error));
+        if (last is { } place)
+            Note(place);
+        _writer.Add(new AofOrder.Report(EndOffset, () => done(problem)));
     }
 
     /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>

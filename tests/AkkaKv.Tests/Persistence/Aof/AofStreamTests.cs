@@ -212,6 +212,24 @@ public sealed class AofStreamTests
         stream.End();
     }
 
+    [Theory]
+    [InlineData(FsyncPolicy.Always)]
+    [InlineData(FsyncPolicy.No)]
+    public void The_next_file_has_the_place_on_the_disk_before_a_base_may_replace_the_earlier_ones(FsyncPolicy policy)
+    {
+        var stream = Open(policy);
+        Write(stream, "one");
+        stream.Note(new AofPlace("id", 7, 0));
+        var next = new FailingFile();
+        string? found = null;
+
+        stream.SwitchTo(() => next, _ => found = Commands(next.OnDisk));
+
+        Until(() => found is not null);
+        Assert.Equal("#PLACE:7:0:id\r\n", found);
+        stream.End();
+    }
+
     [Fact]
     public void The_time_stands_before_commands_not_inside_them()
     {
