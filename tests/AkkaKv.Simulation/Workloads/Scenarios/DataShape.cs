@@ -10,6 +10,9 @@ internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
     /// <summary>The fields of hashes that may get a deadline.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
 
+    /// <summary>Whether the writes declare their keys. Otherwise a router cannot know their slot, and keeps no order between them and the reads of one pipeline.</summary>
+    public bool DeclaresKeys { get; init; } = true;
+
     public string[] NewKeys(WorkloadContext context)
     {
         var tag = context.NewTag();

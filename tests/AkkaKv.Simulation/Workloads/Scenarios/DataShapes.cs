@@ -96,7 +96,7 @@ internal static class DataShapes
         _ => Write("EVAL", "#!lua\n" + ScriptLibrary.Script, "2", draw.Key, draw.Keys[1], draw.Value),
     });
 
-    public static DataShape UndeclaredKey { get; } = new(["string"], draw => Write("EVAL", "return redis.call('INCR', ARGV[1])", "0", draw.Key));
+    public static DataShape UndeclaredKey { get; } = new(["string"], draw => Write("EVAL", "return redis.call('INCR', ARGV[1])", "0", draw.Key)) { DeclaresKeys = false };
 
     public static DataShape LargeValue { get; } = new(["string"], draw => draw.Number == 0
         ? Write("SET", draw.Key, draw.Text(draw.Random.Chance(0.2) ? draw.Random.Between(300_000, 1_000_000) : draw.Random.Between(100_000, 200_000)))

@@ -50,7 +50,8 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
         }
         group ??= BeginGroup();
         var count = _writes > 0 && random.Chance(context.Options.PipelineShare) ? random.Between(2, PipelineLengthMax) : 1;
-        Send(group, [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))], next);
+        Request[] requests = [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))];
+        Send(group, _shape.DeclaresKeys ? requests : Array.FindAll(requests, request => request.IsWrite == requests[0].IsWrite), next);
     }
 
     private KeyGroup BeginGroup()
