@@ -1,6 +1,7 @@
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
@@ -49,12 +50,18 @@ internal sealed class LastingFault(Fault fault)
 
         // A shard without slots is dissolved after a while, and an operator may still be replacing a member.
         bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
-        if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs))
+        if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
             throw new InvariantViolation("availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
         world.Run(scene.Random.Pick(0, 0, 0, LingerMs));
         world.Trace.Note("world", "is healed");
         scene.RepairAll();
     }
+
+    /// <summary>The master answers the sentinels and reports to them, but their messages do not reach its cluster port. They cannot see that, and no replacement is promised.</summary>
+    private static bool OnlyMissesLeases(ClusterWorld world, Host master) => world.SentinelHosts.Any(sentinel =>
+        world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != Passage.Open
+        && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == Passage.Open
+        && world.Fabric.Check(sentinel.Address, master.Address, Topology.DataPort) == Passage.Open);
 
     private static bool HasAllMembers(ClusterWorld world, Host master) =>
         world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }
