@@ -10,7 +10,7 @@ internal static class AccessGenerators
         "GET x1", "GET y", "SET x1 v", "SET y v GET", "MGET x1 y x2", "DEL x1", "RENAME x1 x2", "COPY x1 y", "APPEND x1 a", "BITFIELD x1 GET u8 0", "BITFIELD x1 SET u8 0 1",
         "SADD x3 a", "SUNIONSTORE x3 x4 y1", "SINTERCARD 2 x3 x4", "SINTERCARD 9 x3", "HSET x5 f v", "HGETALL y5", "EXISTS y", "TYPE x1", "OBJECT ENCODING x1", "PUBLISH c1 m",
         "PUBLISH d m", "SELECT 0", "SELECT 1", "CONFIG GET maxmemory", "CONFIG SET maxmemory 0", "PING", "ECHO hi", "DBSIZE", "ACL WHOAMI", "ACL USERS", "CLIENT REPLY ON", "CLIENT GETNAME",
-        "PFADD x6 a", "PFCOUNT x6", "PFMERGE x7 x6", "EXPIRE x1 100", "TTL x1", "KEYS nosuch", "SCAN 0 MATCH nosuch COUNT 1000", "COMMAND GETKEYS GET x", "SMOVE x3 x4 a", "LCS x1 x2", "GETEX x1", "PFCOUNT x6 y",
+        "PFADD x6 a", "PFCOUNT x6", "PFMERGE x7 x6", "EXPIRE x1 100", "STRLEN x1", "KEYS nosuch", "SCAN 0 MATCH nosuch COUNT 1000", "COMMAND GETKEYS GET x", "SMOVE x3 x4 a", "LCS x1 x2", "GETEX x1", "PFCOUNT x6 y",
     ];
 
     private static readonly string[] Rules =
