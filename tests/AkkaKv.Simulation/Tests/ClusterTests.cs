@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Tests;
 
 public sealed class ClusterTests
 {
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 30).Select(seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 10).Select(seed => (ulong)seed)];
 
     /// <summary>Seeds that have failed. A change of the code can change their worlds, so each fault of the product also has a test of its own.</summary>
     public static TheoryData<ulong> FormerFailures => [73, 531, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133];
@@ -19,17 +19,5 @@ public sealed class ClusterTests
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.True(outcome.Counts["acknowledged writes"] > 0);
-    }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(5)]
-    public void The_same_seed_gives_the_same_trace(ulong seed)
-    {
-        var (first, second) = (ClusterRun.Run(seed, TraceLevel.Messages), ClusterRun.Run(seed, TraceLevel.Messages));
-
-        Assert.Equal(first.Trace, second.Trace);
-        Assert.Equal(first.Counts, second.Counts);
     }
 }

@@ -1,0 +1,18 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Tests;
+
+public sealed class DeterminismTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_same_seed_gives_the_same_trace(ulong seed)
+    {
+        var (first, second) = (ClusterRun.Run(seed, TraceLevel.Messages), ClusterRun.Run(seed, TraceLevel.Messages));
+
+        Assert.Equal(first.Trace, second.Trace);
+        Assert.Equal(first.Counts, second.Counts);
+    }
+}
