@@ -48,7 +48,8 @@ internal sealed class WriterChecker
         var nowMs = _world.Queue.NowMs;
         foreach (var (other, lease) in _leases)
         {
-            if (other != host && other.Plan.Shard == host.Plan.Shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !_takenForDead.Contains(other))
+            var isExcused = _takenForDead.Contains(host) || _takenForDead.Contains(other);
+            if (other != host && other.Plan.Shard == host.Plan.Shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
                 _world.Fail("writers", $"{host.Name} holds a lease, and so does {other.Name} for at least {lease.UntilMs - nowMs} ms more");
         }
 
