@@ -42,6 +42,7 @@ internal sealed class SlotImports(CommandEngine engine)
             }
 
             Discard(former);
+            session.Import = null;
         }
 
         ForeignKeys foreign = engine.ForeignKeys;
@@ -93,9 +94,6 @@ internal sealed class SlotImports(CommandEngine engine)
         import.Failure = $"OOM The slots do not fit into the target's maxmemory of {limit} bytes; raise it or move fewer slots";
         _tooLarge = (import, limit);
         engine.Server.Log(3, $"The import of slots {import.Move} has failed: they do not fit into maxmemory ({limit} bytes). The source keeps them. Raise maxmemory or move fewer slots");
-
-        // The session keeps the import, so that the source hears the reason and not MOVED.
-        import.Session = null;
         Discard(import);
         return true;
     }
@@ -118,10 +116,9 @@ internal sealed class SlotImports(CommandEngine engine)
         }
 
         engine.Cluster.SetImport(null);
-        if (import.Session is { } session)
-        {
-            session.Import = null;
-        }
+
+        // Its connection must not become an ordinary client: writes that are still on their way could arrive after another attempt has brought the slots, and be applied twice.
+        import.Failure ??= "ERR The import of these slots has ended";
     }
 
     private void Discard(SlotImport import)
