@@ -38,6 +38,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
 
     [LibraryTheory]
     [InlineData("router")]
+    [Trait(Suites.Name, Suites.Long)]
     public async Task Plain_libraries_go_on_by_themselves_and_no_planned_change_loses_or_doubles_a_job(string way)
     {
         int[] ports = [_cluster.RouterPort];

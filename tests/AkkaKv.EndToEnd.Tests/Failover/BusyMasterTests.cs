@@ -3,6 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>A master of the local topology, whose sentinels wait half a second for an answer, works for seconds at a time.</summary>
+[Trait(Suites.Name, Suites.Long)]
 public sealed class BusyMasterTests
 {
     private const string ThreeSeconds = """

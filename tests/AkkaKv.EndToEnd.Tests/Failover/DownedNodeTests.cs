@@ -3,6 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>A node that was away for so long that the cluster has removed it must be back when it can be reached again, and not live on without serving anybody.</summary>
+[Trait(Suites.Name, Suites.Long)]
 public sealed class DownedNodeTests
 {
     [Fact]

@@ -11,6 +11,7 @@ public sealed class SecondClusterTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait(Suites.Name, Suites.Long)]
     public async Task A_node_that_is_alone_in_its_cluster_goes_over_to_the_one_that_others_are_in()
     {
         using TestProcess alone = Node("sentinel", 0, seeds: [0, 1]);

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>The trait by which the project file chooses what <c>dotnet test</c> runs without a filter.</summary>
+/// <summary>The trait by which the project file and <c>.ci/run</c> choose the tests that they run.</summary>
 public static class Suites
 {
     /// <summary>The trait's name.</summary>
@@ -8,4 +8,7 @@ public static class Suites
 
     /// <summary>One test with real processes for each topology, and the tests that start none. They need no other program.</summary>
     public const string Core = "Core";
+
+    /// <summary>Slow variations of tests that <c>.ci/run</c> has. It leaves them to the Cake target of this name.</summary>
+    public const string Long = "Long";
 }

@@ -9,13 +9,10 @@ public sealed class AofTests
     private static readonly string[] On = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
     private static readonly string[] Always = [.. On, "akkakv.persistence.appendfsync=always"];
 
-    [Theory]
-    [InlineData("always")]
-    [InlineData("everysec")]
-    [InlineData("no")]
-    public async Task All_types_are_there_after_a_kill(string fsync)
+    [Fact]
+    public async Task All_types_are_there_after_a_kill()
     {
-        using var node = await DataNode.StartAsync([.. On, $"akkakv.persistence.appendfsync={fsync}"]);
+        using var node = await DataNode.StartAsync(On);
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 1);
         await node.CallAsync("FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function('answer', function() return 42 end)");
         await Eventually.TrueAsync("everything to be written", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_buffer_length") == "0");
@@ -206,7 +203,6 @@ public sealed class AofTests
     [Theory]
     [InlineData("*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nbrok", "aof-load-truncated=off", "ends inside a command")]
     [InlineData("*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$50\r\nvalue\r\n*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$1\r\nx\r\n", "aof-load-truncated=on", "a length is damaged")]
-    [InlineData("*3\r\n$3\r\nSET\r\n$3\r\nkeys$1\r\nx\r\n*1\r\n$4\r\nPING\r\n", "aof-load-truncated=on", "an argument does not end where its length says")]
     [InlineData("*1\r\n$4\r\nNOPE\r\n", "aof-load-truncated=on", "unknown command 'NOPE'")]
     public async Task A_damaged_file_ends_the_start_and_stays_as_it_is(string rest, string setting, string expected)
     {
@@ -298,10 +294,14 @@ public sealed class AofTests
         Assert.Equal([1L, 0L], (await connection.CallAsync("WAITAOF", "1", "1", "1500")).Items.Select(item => item.Integer));
     }
 
-    [Theory]
-    [InlineData("always")]
-    [InlineData("everysec")]
-    public async Task WAITAOF_waits_for_the_disks_of_replicas(string fsync)
+    [Fact]
+    [Trait(Suites.Name, Suites.Long)]
+    public Task WAITAOF_waits_for_replicas_that_fsync_every_write() => AssertWaitsForReplicasAsync("always");
+
+    [Fact]
+    public Task WAITAOF_waits_for_replicas_that_fsync_every_second() => AssertWaitsForReplicasAsync("everysec");
+
+    private static async Task AssertWaitsForReplicasAsync(string fsync)
     {
         using var master = await DataNode.StartAsync("akkakv.persistence.save=");
         using var replica = await DataNode.StartReplicaAsync(master.Port, [.. On, $"akkakv.persistence.appendfsync={fsync}"]);

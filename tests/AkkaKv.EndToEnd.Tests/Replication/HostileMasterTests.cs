@@ -15,11 +15,12 @@ public sealed class HostileMasterTests
 
     private static readonly string Id = new('a', 40);
     private static readonly int Rounds = int.TryParse(Environment.GetEnvironmentVariable("AKKAKV_MUTATIONS"), out var count) ? count : 60;
+    private static readonly Lazy<Task<MasterTranscript>> Transcript = new(RecordAsync);
 
     [Fact]
     public async Task Damaged_snapshots_and_streams_are_refused_or_loaded()
     {
-        var transcript = await RecordAsync();
+        var transcript = await Transcript.Value;
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();
         var random = new Random(7);
@@ -57,7 +58,7 @@ public sealed class HostileMasterTests
     [InlineData("$5\r\nhello\r\n")]
     public async Task Answers_that_make_no_sense_cost_nothing_but_the_link(string answer)
     {
-        var snapshot = Encoding.Latin1.GetString((await RecordAsync()).Snapshot);
+        var snapshot = Encoding.Latin1.GetString((await Transcript.Value).Snapshot);
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();
         if (answer.StartsWith("+CONTINUE", StringComparison.Ordinal))

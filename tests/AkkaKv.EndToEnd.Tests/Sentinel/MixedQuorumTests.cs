@@ -7,29 +7,17 @@ public sealed class MixedQuorumTests
 {
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
     [InlineData(2, 1, false)]
-    [InlineData(1, 2, false)]
-    [InlineData(2, 1, true)]
     [InlineData(1, 2, true)]
     [InlineData(0, 3, true)]
-    public async Task A_killed_master_is_replaced_by_one_that_all_sentinels_name_and_that_the_others_follow(int ours, int redis, bool overOurNodes)
-    {
-        using var servers = await WatchedServers.StartAsync(overOurNodes);
-        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours, redis);
-        foreach (var port in group.Ports)
-        {
-            await Eventually.TrueAsync($"sentinel {port} has a quorum", async () =>
-                (await RespConnection.OnceAsync(port, "SENTINEL", "ckquorum", "mymaster")).Text
-                == "OK 3 usable Sentinels. Quorum and failover authorization can be reached");
-        }
-        await RespConnection.SetOnReplicasAsync(servers.MasterPort, "k", "v", replicas: 2);
+    public async Task A_killed_master_is_replaced_by_one_that_all_sentinels_name_and_that_the_others_follow(int ours, int redis, bool overOurNodes) =>
+        await AssertReplacedAsync(ours, redis, overOurNodes);
 
-        servers.Process(servers.MasterPort).Kill();
-        var master = await group.SettledAsync([.. servers.Ports.Where(port => port != servers.MasterPort)], old: servers.MasterPort);
-        Assert.Equal("v", (await RespConnection.OnceAsync(master, "GET", "k")).Text);
-
-        servers.Start(servers.MasterPort, masterPort: null);
-        await group.SettledAsync(servers.Ports, old: 0);
-    }
+    [RequiresProgramTheory("redis-server", "redis-sentinel")]
+    [Trait(Suites.Name, Suites.Long)]
+    [InlineData(1, 2, false)]
+    [InlineData(2, 1, true)]
+    public async Task A_killed_master_is_replaced_when_most_sentinels_are_of_its_own_kind(int ours, int redis, bool overOurNodes) =>
+        await AssertReplacedAsync(ours, redis, overOurNodes);
 
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
     [InlineData(true)]
@@ -59,5 +47,25 @@ public sealed class MixedQuorumTests
                 return (await client.CallAsync("SENTINEL", "sentinels", "mymaster"))[0][9].Text == "sentinel";
             });
         }
+    }
+
+    private static async Task AssertReplacedAsync(int ours, int redis, bool overOurNodes)
+    {
+        using var servers = await WatchedServers.StartAsync(overOurNodes);
+        await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours, redis);
+        foreach (var port in group.Ports)
+        {
+            await Eventually.TrueAsync($"sentinel {port} has a quorum", async () =>
+                (await RespConnection.OnceAsync(port, "SENTINEL", "ckquorum", "mymaster")).Text
+                == "OK 3 usable Sentinels. Quorum and failover authorization can be reached");
+        }
+        await RespConnection.SetOnReplicasAsync(servers.MasterPort, "k", "v", replicas: 2);
+
+        servers.Process(servers.MasterPort).Kill();
+        var master = await group.SettledAsync([.. servers.Ports.Where(port => port != servers.MasterPort)], old: servers.MasterPort);
+        Assert.Equal("v", (await RespConnection.OnceAsync(master, "GET", "k")).Text);
+
+        servers.Start(servers.MasterPort, masterPort: null);
+        await group.SettledAsync(servers.Ports, old: 0);
     }
 }

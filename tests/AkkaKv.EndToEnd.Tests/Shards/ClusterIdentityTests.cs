@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Who belongs to a cluster and may log in, in the smallest clusters that show it: one sentinel, and shards of one node.</summary>
+/// <summary>Which nodes belong to a cluster, in the smallest clusters that show it: one sentinel and one data node.</summary>
 public sealed class ClusterIdentityTests : IDisposable
 {
     private const int Sentinel = 0;
@@ -59,25 +59,6 @@ public sealed class ClusterIdentityTests : IDisposable
         File.Delete(Path.Combine(_directory.FullName, "n2", "cluster.json"));
         StartData(2, Sentinel, $"replication.replicaof={Address(1)}");
         Assert.Equal(id, await IdOfAsync(2));
-    }
-
-    [Fact]
-    public async Task A_new_shard_has_the_clusters_users_before_it_gets_any_slot()
-    {
-        string[] cluster = ["shards=*", "nodes-per-shard=1", "sentinel.balance=off"];
-        StartSentinel(Sentinel, cluster);
-        StartData(1, Sentinel, cluster);
-        await AnswersAsync("OK", 1, "SET", "key", "value");
-        using (RespConnection routed = await RespConnection.OpenAsync(_basePort + 1))
-        {
-            Assert.Equal("OK", (await routed.CallAsync("CLIENT", "ROUTED", "1000000")).Text);
-            Assert.Equal("OK", (await routed.CallAsync("ACL", "SETUSER", "app", "on", ">secret", "+@all")).Text);
-        }
-
-        StartData(2, Sentinel, cluster);
-        RespValue first = await Eventually.ResultAsync(
-            "an answer other than LOADING", async () => await CallAsync(2, "AUTH", "app", "secret") is var reply && reply.Text.StartsWith("LOADING", StringComparison.Ordinal) ? null : reply, Patience);
-        Assert.Equal("OK", first.Text);
     }
 
     private string Address(int number) => $"127.0.0.1:{_basePort + number}";

@@ -65,6 +65,7 @@ public sealed class FoundShardsTests : IDisposable
     }
 
     [RequiresProgram("redis-cli")]
+    [Trait(Suites.Name, Suites.Long)]
     public async Task An_operator_puts_a_node_where_he_wants_it()
     {
         StartData(1, 2, 3);
