@@ -52,6 +52,11 @@ Task("EndToEnd")
     .IsDependentOn("Build")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
+Task("Long")
+    .Description("The slow variations among the tests with real processes, which .ci/run leaves out.")
+    .IsDependentOn("Build")
+    .Does(() => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
+
 Task("Differential")
     .Description("Random commands and redis.conf files against redis-server; --seeds=N for each group of commands, --files=N.")
     .IsDependentOn("Build")
@@ -108,7 +113,7 @@ Task("Publish")
 });
 
 Task("Docker")
-    .Description("Builds the images, brings the compose topology up, stops its master, shows that writing goes on, takes it down.")
+    .Description("Builds the images, and tries every compose file: a failover, two shards, scaling, and the image in the place of Redis.")
     .Does(() =>
 {
     var code = StartProcess("bash", new ProcessSettings { Arguments = "docker/try-topology" });
