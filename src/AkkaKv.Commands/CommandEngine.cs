@@ -72,6 +72,7 @@ public sealed class CommandEngine : IDisposable
         LateRequests = new LateRequests(this);
         ShardSettings = new ShardSettings(this);
         ForeignKeys = new ForeignKeys(this);
+        MoveMarks = new MoveMarks(this);
         Slots = new SlotOwnership(this);
         _lookAhead = new LookAhead(this);
     }
@@ -149,6 +150,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Keys of slots that this shard does not have.</summary>
     internal ForeignKeys ForeignKeys { get; }
+
+    /// <summary>Which writes of the replication stream belong to a slot move.</summary>
+    internal MoveMarks MoveMarks { get; }
 
     /// <summary>The cluster as a client sees it: whoever comes by a router takes what he talks to for a single server. Null: the node itself looks.</summary>
     internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
@@ -249,6 +253,7 @@ public sealed class CommandEngine : IDisposable
             Slots.Imports.SourceDisconnected(import);
         }
 
+        MoveMarks.Disconnected(session);
         Sessions.Remove(session);
         session.Output.Clear();
     }
@@ -393,7 +398,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    private bool IsForeign(ReadOnlySpan<byte> key) => ForeignKeys.Hides(key);
+    private bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
     /// <summary>What new keys remember of their use, as the policy of maxmemory wants to have it.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? UseCounter.New(nowMs) : AccessClock.At(nowMs);

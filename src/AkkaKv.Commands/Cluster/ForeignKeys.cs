@@ -183,6 +183,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
             return;
         }
 
+        engine.MoveMarks.Send();
         Propagation propagation = engine.Propagation;
         propagation.BeginCommand();
         propagation.AddRemoval(database.Index, 1 + _found.Count);

@@ -144,6 +144,7 @@ internal sealed class Dispatcher
         HasBlocked = false;
         _engine.Tracking.Current = session;
         Call(row);
+        _engine.MoveMarks.Executed(session, row);
         if (session.IsClosing)
         {
             return ExecutionResult.Close;
@@ -476,6 +477,11 @@ internal sealed class Dispatcher
         if (row != _execRow)
         {
             _propagation.Changes += changes;
+        }
+
+        if (session.Import is not null && changes > 0)
+        {
+            _engine.MoveMarks.Send();
         }
 
         _propagation.EndCommand(row, request, database.Index, changes > 0);

@@ -103,7 +103,13 @@ internal static class ReplicationCommands
 
     public static void Synchronize(CommandContext context) => context.Engine.Replication.BeginSync(context.Session, context.Args);
 
-    public static void Configure(CommandContext context) => context.Engine.Replication.ReplicaConfiguration(context.Session, context.Args);
+    public static void Configure(CommandContext context)
+    {
+        if (!context.Engine.MoveMarks.TryTake(context.Session, context.Args))
+        {
+            context.Engine.Replication.ReplicaConfiguration(context.Session, context.Args);
+        }
+    }
 
     public static void Wait(CommandContext context)
     {
