@@ -66,6 +66,9 @@ internal sealed record ClusterOptions
     /// <summary>The operator takes a backup before the last round of faults and restores it afterwards, where the manual's steps apply.</summary>
     public bool HasRestore { get; init; }
 
+    /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>
+    public bool HasPassword { get; init; }
+
     public WorkloadOptions Workload { get; init; } = new();
 
     public bool HasShards => Layout != Layout.OneMaster;
@@ -82,6 +85,7 @@ internal sealed record ClusterOptions
         .. AppendFsync is null ? (string[])["no-aof"] : ["aof", $"fsync-{AppendFsync}"],
         .. MaxMemoryBytes > 0 ? (string[])["maxmemory"] : [],
         Eviction.ToString(),
+        HasPassword ? "password" : "no-password",
         .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
         .. Workload.Kinds.Select(kind => kind.ToString()),
     ];
@@ -126,12 +130,13 @@ internal sealed record ClusterOptions
             Weather = DrawWeather(random),
             JoiningNeedsConvergence = random.Chance(0.5),
             HasRestore = random.Chance(0.1),
+            HasPassword = random.Chance(0.25),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
     }
 
     public override string ToString() =>
-        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}\n"
+        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}\n"
         + $"{string.Join(' ', DataSettings.Concat(SentinelSettings))}\n"
         + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, {Weather}\n{Workload}";
 

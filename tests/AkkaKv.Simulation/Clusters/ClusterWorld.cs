@@ -28,7 +28,7 @@ internal sealed class ClusterWorld : IDisposable
         Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
         Topology = new Topology(options);
         Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
-        Cli = new Cli(new ClientNetwork(Fabric, OperatorHost), Queue, Trace);
+        Cli = new Cli(NetworkOf(OperatorHost), Queue, Trace);
         Monitoring = new Monitoring(this);
         Moves = new MoveWatch(this);
         MoveChecker = new MoveChecker(this);
@@ -42,7 +42,7 @@ internal sealed class ClusterWorld : IDisposable
             Eviction = options.Eviction,
             KeepsAcknowledgedWrites = options.HasQuorum,
         };
-        Workload = new Workload(options.Workload, target, new ClientNetwork(Fabric, ClientHost), Queue, random.Fork(), Trace);
+        Workload = new Workload(options.Workload, target, NetworkOf(ClientHost), Queue, random.Fork(), Trace);
     }
 
     /// <summary>A process has logged a line.</summary>
@@ -153,5 +153,11 @@ internal sealed class ClusterWorld : IDisposable
             process.CleanUp();
         }
         Workload.Dispose();
+    }
+
+    private IClientNetwork NetworkOf(string host)
+    {
+        var network = new ClientNetwork(Fabric, host);
+        return Options.HasPassword ? new LoginNetwork(network, Topology.Password) : network;
     }
 }

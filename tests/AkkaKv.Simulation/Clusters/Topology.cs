@@ -19,6 +19,7 @@ internal sealed class Topology
 {
     public const int DataPort = 6379, RouterPort = 6380, SentinelPort = 26379, ClusterPort = 7100;
     public const string SingleMasterName = "mymaster";
+    public const string Password = "simulated-password";
 
     private readonly ClusterOptions _options;
     private readonly List<HostPlan> _hosts = [];
@@ -62,6 +63,8 @@ internal sealed class Topology
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 
+    private IEnumerable<string> Passwords(params string[] paths) => _options.HasPassword ? paths.Select(path => $"{path}={Password}") : [];
+
     private IEnumerable<string> Common(HostPlan host)
     {
         yield return $"name={host.Name}";
@@ -93,7 +96,7 @@ internal sealed class Topology
             yield return $"replication.quorum.nodes={List(_options.Layout == Layout.OneMaster ? quorumNodes.Select(node => node.DataAddress) : ["*"])}";
         if (_options.Layout == Layout.OneMaster && host != _hosts[0])
             yield return $"replication.replicaof={_hosts[0].DataAddress}";
-        foreach (var setting in _options.DataSettings)
+        foreach (var setting in _options.DataSettings.Concat(Passwords("gateway.password", "replication.master-password")))
             yield return setting;
     }
 
@@ -103,7 +106,7 @@ internal sealed class Topology
         yield return $"sentinel.voters={List(Sentinels.Select(sentinel => sentinel.Name))}";
         if (_options.Layout == Layout.OneMaster)
             yield return $"sentinel.masters.{SingleMasterName}.host={_hosts[0].Address}";
-        foreach (var setting in _options.SentinelSettings)
+        foreach (var setting in _options.SentinelSettings.Concat(Passwords("sentinel.password", "sentinel.master-defaults.password")))
             yield return setting;
     }
 

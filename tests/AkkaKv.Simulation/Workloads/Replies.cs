@@ -29,6 +29,9 @@ internal static class Replies
         return Judge(last, isDirect);
     }
 
+    /// <summary>Whether an error says that the request was not executed, and may be sent again.</summary>
+    public static bool IsRefusal(string error) => Refusals.Any(prefix => error.StartsWith(prefix, StringComparison.Ordinal));
+
     public static bool IsError(RespValue? reply, string prefix) => reply is { IsError: true } && reply.Text.StartsWith(prefix, StringComparison.Ordinal);
 
     /// <summary>Compares two replies to a command, without what may differ between nodes: the order in a hash table, and idle times.</summary>
@@ -55,7 +58,7 @@ internal static class Replies
         // Each script of the workloads uses one slot, so it is its first command that fails.
         if (IsError(reply, "ERR Script attempted to access a non local key") || IsError(reply, "ERR Script attempted to access an undeclared key"))
             return Outcome.Refused;
-        if (!reply.IsError || !(Refusals.Any(prefix => IsError(reply, prefix)) || (isDirect && IsError(reply, "MOVED "))))
+        if (!reply.IsError || !(IsRefusal(reply.Text) || (isDirect && IsError(reply, "MOVED "))))
             return Outcome.Executed;
 
         // A script keeps what it wrote before one of its commands was refused.
