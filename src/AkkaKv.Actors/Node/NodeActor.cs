@@ -182,7 +182,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             return;
         }
 
-        var others = _members.With(RoleNames.Sentinel).ToList();
+        var others = _messenger.FindSentinels();
         var count = others.Count + (_sentinel.IsNobody() ? 0 : 1);
         if (count == 0)
             return;

@@ -13,6 +13,9 @@ internal sealed class ClusterNodes
     /// <summary>The nodes that have a role.</summary>
     public IEnumerable<HostPort> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
 
+    /// <summary>Whether a node is a member.</summary>
+    public bool Has(HostPort node) => _nodes.ContainsKey(node);
+
     /// <summary>The shard that a node has announced; null if it has not.</summary>
     public string? ShardOf(HostPort node) => _shards.GetValueOrDefault(node);
 

@@ -35,6 +35,14 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         }
     }
 
+    /// <summary>
+    /// The other sentinels among the members. Without any, the seed nodes that may be sentinels: a restarted master gets its lease from them before it is a member again,
+    /// and serves the slots of an interrupted move only when that has been cancelled.
+    /// </summary>
+    public List<HostPort> FindSentinels() => members.With(RoleNames.Sentinel).Any()
+        ? [.. members.With(RoleNames.Sentinel)]
+        : [.. links.Seeds.Where(seed => seed != links.Self && !members.Has(seed))];
+
     /// <summary>Tells the seed nodes, whether they are members or not.</summary>
     public void TellSeeds(NodeMessage message)
     {

@@ -1,0 +1,28 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A broken link between two other nodes keeps a restarted master from becoming a member of the cluster again.</summary>
+public sealed class MoveWithoutMembershipTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_master_that_is_no_member_has_its_interrupted_move_cancelled_and_serves_the_slots()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false, DownAfterMs = 10_000, JoiningNeedsConvergence = true });
+        var (source, target) = (Node(1), Node(2));
+        AwaitReply("OK", source, "SET", "hello", "1");
+        var targetId = Ask(target, "CLUSTER", "MYID");
+        World.Fabric.Add([new Rule(target.Address, Router.Address, Topology.ClusterPort, Passage.Dropped)]);
+        Pause(target);
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", targetId));
+        AwaitLog(Sentinel, "moving 866");
+
+        Kill(source);
+        Resume(target);
+        Restart(source);
+
+        Await("a write to the slot", () => Ask(source, "SET", "hello", "2") == "OK", timeoutMs: 20_000);
+    }
+}
