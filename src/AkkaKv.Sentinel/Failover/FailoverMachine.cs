@@ -168,7 +168,7 @@ internal sealed class FailoverMachine
     {
         FailoverState.None => long.MaxValue,
         FailoverState.WaitStart => _campaign.NextDeadline,
-        FailoverState.SelectReplica => StateSince + _monitor.Timings.SelectionWaitMs,
+        FailoverState.SelectReplica => _promotion.SelectionDeadline,
         FailoverState.SendReplicaOfNoOne or FailoverState.WaitPromotion => _promotion.NextDeadline,
         FailoverState.ReconfigureReplicas => _reconfigurator.NextDeadline(),
         _ => _monitor.Now,

@@ -1,3 +1,5 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>The states that make one replica the master: select_slave, send_slaveof_noone, wait_promotion.</summary>
@@ -22,6 +24,9 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
                 : Math.Min(end, monitor.Now + monitor.Timings.HandoverLookMs);
         }
     }
+
+    /// <summary>The same while a replica is being chosen. Only the wait for the cluster's id lasts longer than that for the replicas' answers.</summary>
+    public long SelectionDeadline => failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverLookMs;
 
     /// <summary>Chooses, as soon as every candidate's offset is newer than the start of this failover, or the wait for it is over.</summary>
     public void Select()
@@ -54,6 +59,12 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (chosen is null)
         {
             failover.Abort("-failover-abort-no-good-slave", forWantOfReplica: true);
+            return;
+        }
+        if (WaitsForClusterId(chosen))
+        {
+            foreach (var instance in monitor.Instances.Where(instance => !instance.Link.SharesClusterId))
+                Look(instance.Link);
             return;
         }
         monitor.Event(EventLevel.Warning, "+selected-slave", chosen.Details);
@@ -151,6 +162,20 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumChoice.IsNeeded(monitor));
+
+    /// <summary>
+    /// A handover fails if only some of the three processes have learned the cluster's id, so a user's order waits while the id spreads, or is about to be created.
+    /// A master that asks for a successor repeats that by itself.
+    /// </summary>
+    private bool WaitsForClusterId(WatchedReplica chosen)
+    {
+        if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
+            return false;
+        var isAboutToCome = monitor.Identity.ClusterId == ClusterIds.Pending
+            && monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs
+            && monitor.LiveVotingPeers + 1 >= monitor.Voters.Count;
+        return isAboutToCome || (monitor.Identity.ClusterId.Length > 0 && !(monitor.Master.Link.SharesClusterId && chosen.Link.SharesClusterId));
+    }
 
     private WatchedReplica Chosen() =>
         failover.Promoted ?? throw new InvalidOperationException($"No replica is chosen in state {failover.State.Name()}.");

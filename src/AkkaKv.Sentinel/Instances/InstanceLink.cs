@@ -27,6 +27,7 @@ internal sealed class InstanceLink
     private string _lastError = "";
     private string _introducedWith = "";
     private long? _unmatchedSince;
+    private string? _matchedId;
     private bool _isForeign;
     private readonly Queue<long> _infoAsked = new();
 
@@ -63,6 +64,9 @@ internal sealed class InstanceLink
     public long UpSince => _stateSince;
 
     public long CreatedAt { get; }
+
+    /// <summary>Its last INFO has matched the cluster id that this sentinel has now, so it takes this sentinel's orders.</summary>
+    public bool SharesClusterId => _matchedId == _monitor.Identity.ClusterId;
 
     /// <summary>When the oldest PING without an answer was due or sent; null when the last one was answered well.</summary>
     public long? PingPendingSince { get; private set; }
@@ -164,6 +168,7 @@ internal sealed class InstanceLink
         }
 
         _isForeign = isForeign;
+        _matchedId = _unmatchedSince is null ? own : null;
         return _unmatchedSince is null;
     }
 

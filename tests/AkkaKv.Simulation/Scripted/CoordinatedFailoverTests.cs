@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -61,6 +62,23 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Assert.Equal(master, Master);
 
         CountThrough(client, _ => Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster")));
+    }
+
+    [Fact]
+    public void A_failover_waits_until_the_master_and_its_successor_have_learned_the_id_of_a_new_cluster()
+    {
+        Launch(new() { HasQuorum = false });
+        Await("replicas", () => World.Monitoring.Masters.Any() && Call(Sentinel, "SENTINEL", "REPLICAS", "mymaster").Items.Count == 2);
+        var (master, replicas) = (Master, Replicas);
+        Rule[] cut = [.. World.SentinelHosts.SelectMany(sentinel => replicas.Select(replica => new Rule(sentinel.Address, replica.Address, Topology.ClusterPort, Passage.Dropped)))];
+        World.Fabric.Add(cut);
+        AwaitLog(master, "The cluster id is");
+
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED"));
+        World.Run(500);
+        World.Fabric.Remove(cut);
+
+        Await("another master", () => Master != master, timeoutMs: 10_000);
     }
 
     private void CountThrough(CountingClient client, Action<Host> replace)
