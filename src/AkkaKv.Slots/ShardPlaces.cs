@@ -24,6 +24,9 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <summary>Nodes that are started or stopped together are to be seen together.</summary>
     private const long GatherMs = 1_000;
 
+    /// <summary>A node that has been heard for so long has also named the members of its quorum, if it has one.</summary>
+    private const long IntroducedMs = 2_000;
+
     /// <summary>A sentinel that has just started lets no node stop and forgets no shard: it has yet to hear of the shards and their quorums.</summary>
     private const long WarmUpMs = 3_000;
 
@@ -208,8 +211,11 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         }
 
         var waiting = _nodes.Where(node => node.Value.ShardName.Length == 0 && now - node.Value.HeardAt < SilenceMaxMs).Select(node => node.Key.ToString()).Order(StringComparer.Ordinal).ToList();
-        if (waiting.Count > 0)
-            yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is" : "are")} left over; {nodesPerShard} make a shard";
+        if (waiting.Count == 0)
+            yield break;
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is" : "are")} left over; {nodesPerShard} make a shard";
+        if (FindUnknown(view, now) is { } unknown)
+            yield return $"nodes that are left over may be members of {unknown}, and get no other place until one of its nodes is back or it is removed";
     }
 
     /// <summary>The whole cluster seems to stop. An operator who only meant to remove this node must learn that it is still needed.</summary>
@@ -247,7 +253,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         }
 
         var spares = _nodes.Where(node => IsWaiting(node.Value, now) && !IsLeaving(node.Key, now)).Select(node => node.Key).ToList();
-        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view)) is not { } placement)
+        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
             return;
         effects.Say($"{string.Join(", ", placement.Newcomers)} get their place in {placement.ShardName}");
         _names.Add(placement.ShardName);
@@ -281,19 +287,28 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         return null;
     }
 
-    private Placement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view)
+    private Placement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
+        if (spares.Count == 0 || FindUnknown(view, now) is not null)
+            return null;
         var names = _names.Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
         var free = spares.Where(spare => ShardThatCountsOn(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayCount(spare, view));
         if (NodePlacement.Plan(incomplete, [.. free], nodesPerShard, names) is not { } placement)
             return null;
         if (placement.Newcomers.Count < placement.Nodes.Count)
             return placement with { Nodes = Around(placement) };
-
-        // A sentinel that lost its state does not watch such a shard either. It leaves the nodes to one that knows whether a user has given the shard up.
-        var lost = FindLost(view);
-        return lost.Find(effects.IsRemoved) is { } givenUp ? placement with { ShardName = givenUp } : lost.Count == 0 ? placement : null;
+        return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
+
+    /// <summary>
+    /// A shard with slots whose members this sentinel cannot name, because it has restarted or lost its state. Any spare may be one of them, and the shard cannot
+    /// replace a majority that has gone elsewhere. So the spares are left to a sentinel that knows more, or wait until a user gives the shard up.
+    /// </summary>
+    private string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
+        HasSlots(name, view) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && KnowsMembers(name, now)));
+
+    private bool KnowsMembers(string shardName, long now) =>
+        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs && now - node.HeardAt < SilenceMaxMs);
 
     private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && HasSlots(shard.Name, view) && effects.IsWatched(shard.Name));
@@ -313,10 +328,9 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>The shards that have slots and are not watched. One whose nodes are heard is not among them: it will be watched again.</summary>
-    private List<string> FindLost(ClusterView view) => view.Map is { } map
-        ? [.. map.Shards.Where(name => !effects.IsWatched(name) && map.RangesOf(name).Count > 0 && !_nodes.Values.Any(node => node.ShardName == name))]
-        : [];
+    /// <summary>A shard with slots that a user has removed. One whose nodes are heard does not count: it will be watched again.</summary>
+    private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
+        effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !_nodes.Values.Any(node => node.ShardName == name));
 
     /// <summary>Nodes of shards that are over, or have never begun, lose their place, and can get another one.</summary>
     private void FreeNodes(ClusterView view, long now)

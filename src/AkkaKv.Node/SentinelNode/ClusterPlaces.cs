@@ -81,7 +81,11 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
         slots.Forget(shardName);
     }
 
-    void IPlaceEffects.Forget(ShardNode node) => _nodes.Remove(node);
+    void IPlaceEffects.Forget(ShardNode node)
+    {
+        _nodes.Remove(node);
+        masters.Forget(node.Address);
+    }
 
     void IPlaceEffects.Say(string text) => log.Info("{0}", text);
 

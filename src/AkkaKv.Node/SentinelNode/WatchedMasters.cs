@@ -20,6 +20,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
 {
     private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withoutMaster = new(StringComparer.Ordinal);
+    private readonly Dictionary<HostPort, string> _shardNames = [];
 
     /// <summary>The masters, ordered by name.</summary>
     public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
@@ -87,6 +88,13 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <param name="news">The message.</param>
     public void TellAbout(HostPort node, HostPort? master, SentinelInput news)
     {
+        // The node that it follows may have gone to another shard, whose monitor would take it for a replica of its own.
+        if (_shardNames.GetValueOrDefault(node) is { Length: > 0 } shardName)
+        {
+            Find(shardName)?.Post(news);
+            return;
+        }
+
         var isKnown = false;
         foreach (var (monitor, summary) in _entries.Values.Select(entry => (entry.Monitor, entry.Summary)))
         {
@@ -106,6 +114,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <param name="map">The slot map, if one is known. A shard without slots needs no other master: it is about to be forgotten.</param>
     public void Settle(HostPort node, string masterName, SlotMap? map)
     {
+        _shardNames[node] = masterName;
         foreach (var (name, entry) in _entries)
         {
             if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
@@ -123,6 +132,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
             }
         }
     }
+
+    /// <summary>A data node that has named its shard is not heard any more.</summary>
+    public void Forget(HostPort node) => _shardNames.Remove(node);
 
     /// <summary>A monitor's summary has changed.</summary>
     public void Update(MasterSummary summary)

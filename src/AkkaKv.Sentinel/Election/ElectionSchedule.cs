@@ -22,8 +22,8 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
         // What a leader tries in vain takes its time, and the pause comes after that.
         if (LeaderAtWork() is not null)
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
-        if (_futile.HaveChancesRisen())
-            _notBefore = Math.Min(_notBefore, monitor.Now + monitor.Timings.ElectionTimeoutMs);
+        if (_futile.HaveChancesRisen() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
+            (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
         if (!CanWin() || MayOthersBeBound() || LeaderAtWork() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;

@@ -11,7 +11,7 @@ internal sealed class FutileFailovers(MonitorState monitor)
 
     private int _count;
     private int _wantOfReplica;
-    private (int Replicas, int Voters, MasterSettings? Settings) _chances;
+    private Chances _chances;
 
     /// <summary>Longest pause between two of them.</summary>
     private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FutilePauseFactor * monitor.Settings.FailoverTimeoutMs);
@@ -37,21 +37,32 @@ internal sealed class FutileFailovers(MonitorState monitor)
     public long CountWantOfReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
 
     /// <summary>
-    /// Whether there are more replicas or voters than at the last failover, or other settings. Replicas that were away in between do not count: the order to take over ends their connections.
+    /// Whether something has changed since the last failover that may help the next. Replicas that were away in between do not count: the order to take over ends their connections.
     /// </summary>
     public bool HaveChancesRisen()
     {
         var now = Look();
-        if (now.Replicas <= _chances.Replicas && now.Voters <= _chances.Voters && now.Settings == _chances.Settings)
+        if (!now.IsBetterThan(_chances))
             return false;
         _chances = now;
         _count = Math.Min(_count, AccidentsMax / 2);
         return true;
     }
 
-    private (int Replicas, int Voters, MasterSettings Settings) Look() =>
-        (monitor.Replicas.Count(replica => ReplicaSelection.IsEligible(monitor, replica)), monitor.LiveVotingPeers, monitor.Settings);
+    private Chances Look() => new(
+        monitor.Replicas.Count(replica => ReplicaSelection.IsEligible(monitor, replica)),
+        monitor.Instances.Count(instance => instance.Quorum is { IsWhole: true, IsLoading: false }),
+        monitor.LiveVotingPeers,
+        monitor.MasterEpoch.Number,
+        monitor.Settings);
 
     /// <summary>The master is not down, or another one is master now.</summary>
     public void Reset() => (_count, _wantOfReplica) = (0, 0);
+
+    /// <summary>What a failover depends on. The quorum's epoch rises when a user accepts a loss.</summary>
+    private readonly record struct Chances(int Replicas, int WholeMembers, int Voters, long QuorumEpoch, MasterSettings? Settings)
+    {
+        public bool IsBetterThan(Chances other) =>
+            Replicas > other.Replicas || WholeMembers > other.WholeMembers || Voters > other.Voters || QuorumEpoch > other.QuorumEpoch || Settings != other.Settings;
+    }
 }

@@ -86,6 +86,10 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             instance.ReportRole(role);
         switch (instance)
         {
+            // Its quorum, its master and its replicas are another shard's, and must not decide who leads this one.
+            case WatchedMaster { IsElsewhere: true } former:
+                (former.Quorum, former.RefersTo) = (null, null);
+                break;
             case WatchedMaster master:
                 master.WasMaster |= report.Role == InstanceRole.Master;
                 master.HasLostLease = report.HasLostLease;

@@ -8,6 +8,8 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
 {
     private const long AttemptMs = 15_000;
 
+    private bool _hasRemovedShard;
+
     /// <summary>Returns what is still missing after the timeout, or null.</summary>
     public string? Run(long timeoutMs)
     {
@@ -27,6 +29,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
                 node.Kill();
                 node.Wipe();
             }
+            StartNewNodes();
             AcceptLosses();
             missing = convergence.Await(AttemptMs);
         }
@@ -53,6 +56,19 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         });
     }
 
+    /// <summary>A removed shard begins anew only with enough nodes, and its own may have been stopped for good.</summary>
+    private void StartNewNodes()
+    {
+        if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)
+            return;
+        foreach (var node in world.Hosts.Where(host => host is { HasData: true, IsWanted: false, Process: null }))
+        {
+            node.Wipe();
+            node.IsWanted = true;
+            node.Start();
+        }
+    }
+
     private bool HasNoShard(string address) => world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
 
     /// <summary>If no node of a shard is left that has its files, empty nodes take its slots only after it was removed at each sentinel.</summary>
@@ -60,6 +76,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
     {
         if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))
             return;
+        _hasRemovedShard = true;
         foreach (var each in world.SentinelHosts)
             world.Cli.Order(each, Topology.SentinelPort, ["SENTINEL", "REMOVE", shard]);
     });

@@ -24,6 +24,33 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
+    public void An_accepted_loss_ends_the_pause_after_failovers_that_found_nobody()
+    {
+        Start(InMemory);
+        var (master, forgetful) = (Master, Replicas[0]);
+        Kill(master, forgetful);
+        Restart(forgetful);
+        World.Run(45_000);
+
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
+
+        Await("another master", () => Master != master, timeoutMs: 3_000);
+    }
+
+    [Fact]
+    public void A_member_that_returns_with_its_data_ends_the_pause_after_failovers_that_found_nobody()
+    {
+        Start(new());
+        var (master, late) = (Master, Replicas[0]);
+        Kill(master, late);
+        World.Run(45_000);
+
+        Restart(late);
+
+        Await("another master", () => Master != master, timeoutMs: 4_000);
+    }
+
+    [Fact]
     public void Nodes_that_lost_power_after_a_failover_still_outrank_one_with_older_data()
     {
         Start(new ClusterOptions { AppendFsync = "everysec" });

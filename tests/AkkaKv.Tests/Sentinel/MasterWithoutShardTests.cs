@@ -31,6 +31,21 @@ public sealed class MasterWithoutShardTests
     }
 
     [Fact]
+    public void What_it_has_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
+    {
+        foreach (var sentinel in _world.Sentinels)
+            sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+        var other = _world.AddInstance(7003, masterPort: 0);
+        var replica = _world.Instance(7002)!;
+        _master.MasterPort = other.Port;
+        _master.Quorum = new QuorumReport($"{_master.Address}", 5, true, [$"{_master.Address}", $"{other.Address}"]);
+        replica.Quorum = new QuorumReport($"{replica.Address}", 1, true, [$"{_master.Address}", $"{replica.Address}"]);
+        _world.Run(15_000);
+
+        Assert.Equal(replica.Address, Monitor.CurrentAddress);
+    }
+
+    [Fact]
     public void It_counts_as_up_again_when_it_has_returned_to_its_shard()
     {
         _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));

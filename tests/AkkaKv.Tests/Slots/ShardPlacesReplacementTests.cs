@@ -78,6 +78,35 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
+    public void Spares_found_no_shard_until_a_node_of_each_shard_with_slots_is_heard()
+    {
+        var view = ViewOf(Nodes[..1]);
+        Start(inShard: [], spares: Nodes[3..]);
+        Run(view, 10_000);
+        Assert.All(_shards.Values, Assert.Empty);
+        Assert.Contains(_places.Explain(view, _now), line => line.Contains($"may be members of {Name}", StringComparison.Ordinal));
+
+        Start(inShard: Nodes[1..2], spares: []);
+        Run(view, 5_000);
+
+        Assert.All(Nodes[3..], node => Assert.Equal("shard2", _shards[node]));
+    }
+
+    [Fact]
+    public void A_sentinel_that_has_forgotten_a_shard_gives_its_wiped_master_to_no_other()
+    {
+        _isWatched = false;
+        Start(inShard: Nodes[1..3], spares: Nodes[..1]);
+        var incomplete = new Shard("shard2", 1, Nodes[3], Nodes[4..5]);
+        foreach (var node in incomplete.Nodes)
+            _shards[node] = incomplete.Name;
+
+        Run(new ClusterView(SlotMap.Even([Name, incomplete.Name]), [incomplete]), 2 * ReplaceAfterMs);
+
+        Assert.Equal("", _shards[Nodes[0]]);
+    }
+
+    [Fact]
     public void Members_do_not_begin_anew_when_all_have_lost_their_disks()
     {
         Start(inShard: Nodes[..1], spares: []);
@@ -129,7 +158,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
 
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    bool IPlaceEffects.IsWatched(string shardName) => _isWatched;
+    bool IPlaceEffects.IsWatched(string shardName) => _isWatched || shardName != Name;
 
     bool IPlaceEffects.IsRemoved(string shardName) => _isRemoved;
 
@@ -137,7 +166,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
 
     void IPlaceEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IPlaceEffects.Say(string text) => Assert.Contains(Name, text);
+    void IPlaceEffects.Say(string text) => Assert.Contains("get their place in", text);
 
     private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
 

@@ -1,0 +1,50 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>With <c>shards = ["*"]</c>, nodes stay with their own shard when disks or masters are lost.</summary>
+public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private static readonly ClusterOptions TwoShards = new() { Layout = Layout.FoundShards, Shards = 2 };
+
+    [Fact]
+    public void Wiped_nodes_take_the_slots_of_their_removed_shards_although_the_sentinels_have_restarted()
+    {
+        Start(TwoShards);
+        Host[] all = [.. World.DataHosts, .. World.SentinelHosts];
+        Kill(all);
+        foreach (var node in World.DataHosts)
+            node.Wipe();
+        Restart(all);
+        World.Run(15_000);
+
+        foreach (var sentinel in World.SentinelHosts)
+            Assert.Equal(("OK", "OK"), (Ask(sentinel, "SENTINEL", "REMOVE", "shard1"), Ask(sentinel, "SENTINEL", "REMOVE", "shard2")));
+
+        AwaitReply("OK", Router, "SET", "hello", "in the first shard");
+        AwaitReply("OK", Router, "SET", "key", "in the second shard");
+    }
+
+    [Fact]
+    public void A_node_that_follows_the_master_of_another_shard_is_not_watched_as_its_replica()
+    {
+        Start(TwoShards);
+        var (stray, followed) = (ReplicaOf("shard1"), ReplicaOf("shard2"));
+        var isMet = false;
+        World.Logged += (_, line) => isMet |= line.StartsWith($"+slave slave {stray.Plan.DataAddress}", StringComparison.Ordinal) && line.Contains("@ shard2", StringComparison.Ordinal);
+
+        // Without a master of its own, no sentinel corrects it.
+        Kill([.. World.Monitoring.ShardOf(stray).Except([stray])]);
+        Assert.Equal("OK", Ask(stray, "REPLICAOF", followed.Address, $"{Topology.DataPort}"));
+        Kill([.. World.Monitoring.ShardOf(followed).Except([followed, MasterOf("shard2")])]);
+        World.Run(2_000);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "shard2"));
+        Await("the followed node as a master", () => MasterOf("shard2") == followed);
+        World.Run(3_000);
+
+        Assert.False(isMet);
+    }
+
+    private Host ReplicaOf(string shard) => World.Monitoring.ShardOf(MasterOf(shard)).Except([MasterOf(shard)]).First();
+}
