@@ -35,8 +35,8 @@ internal sealed class Client
     /// <summary>Whether the next request uses the connection of the last one.</summary>
     public bool IsConnected => Link is { IsOpen: true };
 
-    /// <summary>How long the server may block a request, on top of the timeout.</summary>
-    public long BlockMs { get; init; }
+    /// <summary>Added to the timeout, for requests that block or have long replies.</summary>
+    public long ExtraTimeoutMs { get; init; }
 
     public void Send(Request request, Action<Answer> done) => Send([request], answers => done(answers[0]));
 
@@ -91,7 +91,7 @@ internal sealed class Client
         }
         if (_context.Trace.IsDetailed)
             _context.Trace.Note(_name, $"sends to {link}: {string.Join(" | ", requests)}");
-        link.Send([.. requests.SelectMany(request => request.Commands)], _timeoutMs + BlockMs, (replies, wasSent) =>
+        link.Send([.. requests.SelectMany(request => request.Commands)], _timeoutMs + ExtraTimeoutMs, (replies, wasSent) =>
         {
             var answers = Judge(requests, replies, wasSent, link.ToString(), sentMs);
             var isMoved = _isDirect && FollowErrors(replies);

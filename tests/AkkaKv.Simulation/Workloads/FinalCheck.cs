@@ -12,7 +12,10 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
     /// <summary>Time for a master to remove the keys that have expired.</summary>
     private const long SettleMs = 1000;
 
-    private readonly Client _client = new(context, random, "verifier", needsRouter: true);
+    /// <summary>Time for the largest value, of about 10 MB, to pass the narrowest network.</summary>
+    private const long TransferMs = 10_000;
+
+    private readonly Client _client = new(context, random, "verifier", needsRouter: true) { ExtraTimeoutMs = TransferMs };
 
     public void Start()
     {

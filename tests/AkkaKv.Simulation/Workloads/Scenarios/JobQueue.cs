@@ -30,7 +30,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         }
         for (var index = 0; index < Consumers; index++)
         {
-            var consumer = new Client(context, random, "consumer") { BlockMs = random.Pick(1000, 3000) };
+            var consumer = new Client(context, random, "consumer") { ExtraTimeoutMs = random.Pick(1000, 3000) };
             context.Repeat(random, meanPauseMs * Consumers * random.Pick(1, 3), next => Pop(consumer, next));
         }
     }
@@ -61,7 +61,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         });
     }
 
-    private void Pop(Client consumer, Action next) => consumer.Send(Request.Write("BLPOP", _key, $"{consumer.BlockMs / 1000}"), answer =>
+    private void Pop(Client consumer, Action next) => consumer.Send(Request.Write("BLPOP", _key, $"{consumer.ExtraTimeoutMs / 1000}"), answer =>
     {
         if (answer.Outcome == Outcome.Unknown)
             _unknownPops++;
