@@ -36,8 +36,10 @@ internal sealed class ConfigurationRewrite
     {
         null => RewriteSettings(),
         "" => "ERR The server is running without a config file",
-        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines())))),
+        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), PresentValues()))),
     };
+
+    private IReadOnlyList<RedisConfParameter> PresentValues() => RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings());
 
     private static string? Write(Action write)
     {

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
 using AkkaKv.Settings;
+using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Server.RedisConf;
 
@@ -58,11 +59,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         CheckListens();
         _cluster.End(_values.Get(Setting.Port) is not 0 and var port ? port : _values.Get(Setting.TlsPort));
 
-        settings.SetDefault($"{Gateway}.host", "* -::*");
-        settings.SetDefault($"{Gateway}.enable-debug-command", "no");
-        settings.SetDefault("akkakv.keyspace.active-defrag", "off");
-        settings.SetDefault("akkakv.replication.backlog-size", "1mb");
-        settings.SetDefault("akkakv.replication.full-sync-delay", "5s");
+        foreach (var (path, text) in RedisDefaults.All.SelectMany(usual => RedisParameters.ToSettings(usual.Parameter, usual.Value)))
+            settings.SetDefault(path, text);
         settings.SetDefault("akkakv.data-dir", ".");
         settings.SetDefault("akkakv.own-data-dir", "on");
     }

@@ -11,7 +11,7 @@ public static class RedisConfValues
     /// </summary>
     /// <param name="present">What is in force.</param>
     /// <param name="userLines">The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.Definitions.GetUserLines"/>). With an <c>aclfile</c> they are not written.</param>
-    /// <param name="defaults">What would be in force if no file said anything: for a node, the settings that follow from reference.conf alone. Null: <see cref="ServerSettings"/> as it is made.</param>
+    /// <param name="defaults">What would be in force if no file said anything: for a node, <see cref="RedisDefaults"/>. Null: <see cref="ServerSettings"/> as it is made.</param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {
         defaults ??= new ServerSettings();

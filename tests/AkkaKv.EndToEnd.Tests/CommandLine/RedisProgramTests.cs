@@ -113,13 +113,18 @@ public sealed class RedisProgramTests : IDisposable
         File.SetUnixFileMode(file, mode);
         using (TestProcess.AkkaKv("redis-server", file, "--dir", _directory.FullName))
         {
-            await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "SET", "maxmemory", "6mb", "hz", "20")).Text == "OK");
+            await Eventually.TrueAsync("it serves", async () => (await RespConnection.OnceAsync(port, "CONFIG", "SET", "maxmemory", "6mb", "hz", "20", "activedefrag", "yes", "repl-diskless-sync-delay", "0")).Text == "OK");
             Assert.Equal("OK", (await RespConnection.OnceAsync(port, "CONFIG", "REWRITE")).Text);
         }
 
         string[] lines = await File.ReadAllLinesAsync(file);
         Assert.Equal(["# Ours.", "bind 127.0.0.1", $"port {port}", "maxmemory 6mb"], lines[..4]);
         Assert.Contains("hz 20", lines);
+
+        // These values are our defaults, but the file is read with Redis's.
+        Assert.Contains("activedefrag yes", lines);
+        Assert.Contains("repl-diskless-sync-delay 0", lines);
+        Assert.DoesNotContain("enable-debug-command no", lines);
         Assert.Equal(mode, File.GetUnixFileMode(file));
         using TestProcess again = TestProcess.AkkaKv("redis-server", file);
         await Eventually.TrueAsync("it serves with what was kept", async () => (await RespConnection.OnceAsync(port, "CONFIG", "GET", "hz")).Items is [_, { Text: "20" }]);
