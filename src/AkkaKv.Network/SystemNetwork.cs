@@ -75,11 +75,14 @@ public sealed class SystemNetwork : INetwork
     private static SystemSocket ConnectBlocking(IPEndPoint endPoint)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var deadline = new Timer(static late => ((Socket)late!).Dispose(), socket, Connector.Timeout, Timeout.InfiniteTimeSpan);
+        using var deadline = new CancellationTokenSource(Connector.Timeout);
         try
         {
-            socket.Connect(endPoint);
-            return SystemSocket.Unwatched(socket);
+            using (deadline.Token.UnsafeRegister(static late => ((Socket)late!).Dispose(), socket))
+                socket.Connect(endPoint);
+
+            // The deadline may have closed the socket just after it connected.
+            return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : SystemSocket.Unwatched(socket);
         }
         catch
         {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaKv.Actors.Composition;
 
 namespace AkkaKv.Actors.Dispatch;
 
@@ -19,8 +20,29 @@ public abstract class HandlerActor : UntypedActor
         return true;
     });
 
+    /// <summary>Whether the actor goes on with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
+    private protected virtual bool OutlivesDefects => false;
+
+    /// <summary>Called after a defect that the actor has outlived.</summary>
+    private protected virtual void Recover()
+    {
+    }
+
     /// <inheritdoc/>
     protected sealed override void OnReceive(object message)
+    {
+        try
+        {
+            Dispatch(message);
+        }
+        catch (Exception defect) when (OutlivesDefects)
+        {
+            Context.GetActorLog().AsLog().Error(defect, "A defect inside the server, at {0}; the node goes on", message.GetType().Name);
+            Recover();
+        }
+    }
+
+    private void Dispatch(object message)
     {
         foreach (var handler in _handlers)
         {

@@ -34,6 +34,9 @@ public sealed class GatewayActor : HandlerActor
         Receive<SocketClosed>(closed => _ports.Forget(closed.Connection));
     }
 
+    /// <inheritdoc/>
+    private protected override bool OutlivesDefects => true;
+
     /// <summary>How to make one; see the constructor.</summary>
     public static Props Props(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk) =>
         Akka.Actor.Props.Create(() => new GatewayActor(settings, inForce, tls, keyspace, traffic, desk));

@@ -14,5 +14,11 @@ internal sealed class UpstreamActor : LinkActor
     }
 
     /// <inheritdoc/>
+    private protected override bool OutlivesDefects => true;
+
+    /// <inheritdoc/>
+    private protected override void Recover() => _client.StartOver();
+
+    /// <inheritdoc/>
     protected override void PostStop() => _client.Close();
 }

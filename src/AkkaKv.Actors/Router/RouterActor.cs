@@ -42,6 +42,9 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <inheritdoc/>
+    private protected override bool OutlivesDefects => true;
+
     /// <summary>How to make one; see the constructor.</summary>
     public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards = false) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards));
 

@@ -44,8 +44,11 @@ public sealed class TlsSession : IDisposable
         var session = new TlsSession(socket, context, isOutgoing: true);
         try
         {
-            await using var _ = cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket).ConfigureAwait(false);
-            await session.Stream.AuthenticateAsClientAsync(context.ClientOptions(host), CancellationToken.None).ConfigureAwait(false);
+            await using (cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket).ConfigureAwait(false))
+                await session.Stream.AuthenticateAsClientAsync(context.ClientOptions(host), CancellationToken.None).ConfigureAwait(false);
+
+            // The certificate is checked after the last read, so a handshake can succeed on a socket that was closed meanwhile.
+            cancellation.ThrowIfCancellationRequested();
             session.Encrypted.ContinuesInPool = false;
             return session;
         }

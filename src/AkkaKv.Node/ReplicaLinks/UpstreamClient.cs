@@ -84,6 +84,9 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         }
     }
 
+    /// <summary>After a defect the connection's state is unknown: it is closed, and the same master is dialled again.</summary>
+    public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after a defect"));
+
     /// <summary>The actor has stopped.</summary>
     public void Close()
     {

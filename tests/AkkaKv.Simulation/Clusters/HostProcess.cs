@@ -47,6 +47,8 @@ internal sealed class HostProcess : IProcessShell
         Node = new NodeProcess(_machine, this);
     }
 
+    public ProcessNetwork Network => _network;
+
     public Life Life { get; }
 
     public NodeProcess Node { get; }
@@ -156,7 +158,7 @@ internal sealed class HostProcess : IProcessShell
         if (Life.IsOver)
             return;
         _world.OnLog(_host, text);
-        if (defect is not null)
+        if (defect is not (null or InjectedDefect))
             _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
     }
 }

@@ -12,6 +12,9 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
 {
     private readonly List<Listener> _listeners = [];
 
+    /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
+    public Func<TcpEnd, bool> IsDefective { get; set; } = _ => false;
+
     public void Connect(ConnectRequest request, Action<ConnectResult> done)
     {
         if (life.IsOver)
@@ -23,7 +26,7 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
                 end?.Close();
                 return;
             }
-            var result = end is not null ? new ConnectResult(new SimulatedSocket(end, life, workers))
+            var result = end is not null ? new ConnectResult(SocketOf(end))
                 : isRefused ? new ConnectResult(new ConnectException(SocketError.ConnectionRefused, $"Connection refused: {request.Host}:{request.Port}"))
                 : new ConnectResult(new ConnectException(SocketError.TimedOut, $"No answer in time: {request.Host}:{request.Port}"));
             life.Deliver(() => done(result));
@@ -32,7 +35,7 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
 
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted)
     {
-        var listener = new Listener(fabric, host, port, end => life.After(0, () => accepted(new SimulatedSocket(end, life, workers))));
+        var listener = new Listener(fabric, host, port, end => life.After(0, () => accepted(SocketOf(end))));
         _listeners.Add(listener);
         if (life.IsOver)
             listener.Dispose();
@@ -68,6 +71,8 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
                 end.Close();
         }
     }
+
+    private SimulatedSocket SocketOf(TcpEnd end) => new(end, life, workers) { IsDefective = IsDefective(end) };
 
     private sealed class Listener : IListener
     {

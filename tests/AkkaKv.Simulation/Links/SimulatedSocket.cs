@@ -10,7 +10,10 @@ namespace AkkaKv.Simulation.Links;
 /// <summary>A process's socket, over which the product's connections run unchanged.</summary>
 internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) : ConnectedSocket
 {
-    public override IPEndPoint RemoteEndPoint => new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
+    /// <summary>Whether it throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
+    public bool IsDefective { get; init; }
+
+    public override IPEndPoint RemoteEndPoint => IsDefective ? throw new InjectedDefect() : new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
 
     public override IPEndPoint LocalEndPoint => new(IPAddress.Parse(end.Host), end.Port);
 

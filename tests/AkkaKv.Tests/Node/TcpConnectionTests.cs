@@ -254,6 +254,25 @@ public sealed class TcpConnectionTests
         Assert.True(connection.IsClosed);
     }
 
+    [Fact]
+    public async Task A_handshake_that_is_cancelled_at_its_very_end_fails_or_leaves_the_socket_open()
+    {
+        using var listener = Pair.Listen();
+        for (var round = 0; round < RoundsFor(Way.OutgoingTls); round++)
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(listener.LocalEndPoint!);
+            using var deadline = new CancellationTokenSource(Deadline);
+            var connecting = TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token);
+            await using var peer = new SslStream(new NetworkStream(await listener.AcceptAsync(), ownsSocket: true));
+            await peer.AuthenticateAsServerAsync(Tls.Value.ServerOptions());
+            await deadline.CancelAsync();
+
+            var failure = await Record.ExceptionAsync(() => connecting);
+            Assert.True(failure is OperationCanceledException || (failure is null && !socket.SafeHandle.IsClosed), $"{failure}");
+        }
+    }
+
     /// <summary>How often a race gets its chance. Each round has a new connection, and a handshake costs as much as many rounds without one.</summary>
     private static int RoundsFor(Way way) => way is Way.AcceptedTls or Way.OutgoingTls ? 20 : 50;
 

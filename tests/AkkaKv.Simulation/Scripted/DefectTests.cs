@@ -1,0 +1,45 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>An unexpected exception at one connection costs that connection and no more.</summary>
+public sealed class DefectTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private const string Defect = "A defect inside the server";
+
+    [Fact]
+    public void A_replica_connects_again_after_a_defect_at_its_link()
+    {
+        Start(new ClusterOptions());
+        var replica = Replicas[0];
+        BreakOneSocket(replica, end => end.Peer.Port == Topology.DataPort);
+        Assert.Equal("1", Ask(replica, "CLIENT", "KILL", "TYPE", "MASTER"));
+        AwaitLog(replica, Defect);
+
+        // Sooner than the sentinels could do anything about it.
+        Await("the link", () => Info(replica, "replication", "master_link_status") == "up", timeoutMs: 3_000);
+    }
+
+    [Fact]
+    public void A_node_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client()
+    {
+        Start(new ClusterOptions());
+        var master = Master;
+        var earlier = Connect(master);
+        Assert.Equal("PONG", Ask(earlier, "PING"));
+        BreakOneSocket(master, end => end.Port == Topology.DataPort);
+        Connect(master).Call(["PING"], 1_000, Assert.Null);
+        AwaitLog(master, Defect);
+
+        Assert.Equal("PONG", Ask(earlier, "PING"));
+        Assert.Equal("PONG", Ask(master, "PING"));
+    }
+
+    private static void BreakOneSocket(Host host, Func<TcpEnd, bool> isChosen)
+    {
+        var count = 0;
+        host.Process!.Network.IsDefective = end => isChosen(end) && ++count == 1;
+    }
+}
