@@ -12,7 +12,10 @@ internal static class QuorumChoice
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The report with the latest mark, which names the members; null if no data node has reported.</summary>
-    public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances.Select(instance => instance.Quorum).OfType<QuorumReport>().MaxBy(report => report.Epoch);
+    /// <remarks>The members also change within an epoch, and a node that lags or has restarted from an old snapshot names the former ones. Offsets are comparable only behind a mark.</remarks>
+    public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
+        .Where(instance => instance.Quorum is not null)
+        .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
     /// <summary>The node to promote; null: that cannot be known, and the text says why. It may be the configured master, which was told to follow another one, or started as a replica.</summary>
     /// <param name="monitor">The master's state here.</param>

@@ -48,6 +48,17 @@ public class QuorumChoiceTests
     }
 
     [Fact]
+    public void The_members_of_the_latest_mark_count_though_the_master_names_former_ones_of_the_same_epoch()
+    {
+        var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 900, Priority: 100));
+        world.Instance(7001)!.Quorum = new("127.0.0.1:7001", 2, false, ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7004"]);
+        world.Run(11_000);
+        world.Kill(7001);
+        world.Run(5_000);
+        Assert.Equal(0, world.Instance(7002)!.MasterPort);
+    }
+
+    [Fact]
     public void Sentinels_without_state_find_the_members_and_promote_the_newest_though_the_declared_master_is_gone()
     {
         var world = new SentinelWorld();
