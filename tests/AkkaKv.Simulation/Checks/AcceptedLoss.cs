@@ -23,8 +23,14 @@ internal sealed class AcceptedLoss(ClusterWorld world)
             if (shard.Exists(seen.Contains))
                 continue;
             seen.UnionWith(shard);
-            if (FindBest(shard) is { } best && Ask(best, Topology.DataPort, ["KEYS", "*"]) is { IsError: false } keys)
-                _expected.Add((best, [.. keys.Items.Select(key => key.Text).Where(world.Workload.IsCold)]));
+            if (FindBest(shard) is not { } best)
+                continue;
+            _expected.Add((best, ColdKeysOf(best)));
+            foreach (var node in shard.Where(node => node != best))
+            {
+                if (world.Monitoring.InfoOf(node)?.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && ColdKeysOf(node).Count > 0)
+                    KeptFilesChecker.Watch(world, node, quorum.Epoch);
+            }
         }
     }
 
@@ -49,6 +55,9 @@ internal sealed class AcceptedLoss(ClusterWorld world)
         var (best, info) = infos.MaxBy(one => (one.Info!.Quorum?.Epoch, OffsetOf(one.Info), !one.Info.IsMaster));
         return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
     }
+
+    /// <summary>None if the node does not answer.</summary>
+    private List<string> ColdKeysOf(Host node) => [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
 
     private static long OffsetOf(NodeInfo info) => long.TryParse(info["master_repl_offset"], out var offset) ? offset : 0;
 

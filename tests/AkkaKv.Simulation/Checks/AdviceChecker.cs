@@ -3,18 +3,19 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>When a shard waits for an operator to accept a loss, some log names the command.</summary>
+/// <summary>When a shard waits for an operator to accept a loss, some log names the command. The sentinel that takes it first logs which node will lead.</summary>
 internal sealed class AdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
 
     private readonly ClusterWorld _world;
+    private readonly HashSet<Host> _haveLoggedPlan = [];
     private bool _isNamed;
 
     public AdviceChecker(ClusterWorld world)
     {
         _world = world;
-        world.Logged += (_, line) => _isNamed |= line.Contains(Command, StringComparison.Ordinal);
+        world.Logged += OnLogged;
     }
 
     /// <summary>To be called after each round of faults, when the cluster has had its time to come back by itself.</summary>
@@ -23,6 +24,15 @@ internal sealed class AdviceChecker
         if (!_isNamed && _world.DataHosts.FirstOrDefault(WaitsForOperator) is { } node)
             throw new InvariantViolation("advice", $"a majority of the shard of {node.Name} may have lost writes, and no log names {Command}");
         _isNamed = false;
+    }
+
+    private void OnLogged(Host host, string line)
+    {
+        _isNamed |= line.Contains(Command, StringComparison.Ordinal);
+        if (line.Contains("Will lead:", StringComparison.Ordinal))
+            _haveLoggedPlan.Add(host);
+        else if (line.StartsWith("A user accepts that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
+            _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
     }
 
     private bool WaitsForOperator(Host node)

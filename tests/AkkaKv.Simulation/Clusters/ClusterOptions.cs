@@ -17,6 +17,8 @@ internal enum Layout
 /// <summary>What a world is like. Each seed draws a different mix, and leaves most things out, so that the rest happens often (swarm testing).</summary>
 internal sealed record ClusterOptions
 {
+    private const string ReplyTimeoutPath = "replication.quorum.reply-timeout";
+
     public Layout Layout { get; init; }
 
     public int Shards { get; init; } = 1;
@@ -69,6 +71,9 @@ internal sealed record ClusterOptions
     /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>
     public bool HasPassword { get; init; }
 
+    /// <summary>Something reads the data nodes' reports about the cluster all the time.</summary>
+    public bool HasExporter { get; init; }
+
     public WorkloadOptions Workload { get; init; } = new();
 
     public bool HasShards => Layout != Layout.OneMaster;
@@ -87,7 +92,9 @@ internal sealed record ClusterOptions
         Eviction.ToString(),
         HasPassword ? "password" : "no-password",
         .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
-        .. Workload.Kinds.Select(kind => kind.ToString()),
+        .. HasExporter ? (string[])["exporter"] : [],
+        .. DataTuning.Contains($"{ReplyTimeoutPath}=1s") ? (string[])["short-reply-timeout"] : [],
+        .. Workload.Features,
     ];
 
     public IEnumerable<string> DataSettings =>
@@ -131,6 +138,7 @@ internal sealed record ClusterOptions
             JoiningNeedsConvergence = random.Chance(0.5),
             HasRestore = random.Chance(0.1),
             HasPassword = random.Chance(0.25),
+            HasExporter = layout != Layout.OneMaster && random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
     }
@@ -145,7 +153,7 @@ internal sealed record ClusterOptions
         $"replication.backlog-size={random.Pick("16kb", "256kb", "1mb")}",
         $"replication.ping-period={random.Pick(1, 2)}s",
         $"replication.timeout={random.Pick(6, 15)}s",
-        $"replication.quorum.reply-timeout={random.Pick(1, 3, 10)}s",
+        $"{ReplyTimeoutPath}={random.Pick(1, 3, 10)}s",
         $"persistence.save={random.Pick("3600 1", "5 10")}",
         $"persistence.auto-aof-rewrite-min-size={random.Pick("16kb", "64mb")}",
         $"keyspace.databases={random.Pick(2, 16)}",

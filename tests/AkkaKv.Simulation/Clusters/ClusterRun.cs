@@ -95,6 +95,7 @@ internal sealed class ClusterRun
         HandoverChecker.Watch(_world);
         MetadataChecker.Start(_world);
         NewNodeChecker.Start(_world);
+        ReportChecker.Start(_world);
         _world.Run(_world.Random.Between(500, 3_000));
         if (_harmless is not null)
         {

@@ -6,7 +6,9 @@ namespace AkkaKv.Simulation.Machines;
 /// <param name="kill">Ends the process.</param>
 internal sealed class SimulatedProcessFacts(Action kill) : IProcess
 {
-    public ProcessIdentity Identity { get; } = new(1, "akkakv", "Simulation", 8L << 30);
+    public const long MachineMemoryBytes = 8L << 30;
+
+    public ProcessIdentity Identity { get; } = new(1, "akkakv", "Simulation", MachineMemoryBytes);
 
     public (long Count, TimeSpan Pauses) Collections => default;
 

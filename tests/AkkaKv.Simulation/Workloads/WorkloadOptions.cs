@@ -60,6 +60,14 @@ internal sealed record WorkloadOptions
     /// <summary>About how much <see cref="WorkloadKind.Cache"/> writes in a minute. To cause eviction, maxmemory must leave less room.</summary>
     public int CacheBytes { get; init; } = 3 << 20;
 
+    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    public IEnumerable<string> Features =>
+    [
+        .. Kinds.Select(kind => kind.ToString()),
+        .. DirectShare > 0 ? (string[])["direct-clients"] : [],
+        .. TimeoutMaxMs >= 8000 ? (string[])["patient-clients"] : [],
+    ];
+
     /// <summary>Leaves most kinds out, so that the others get enough requests to reach rare states (swarm testing).</summary>
     public static WorkloadOptions Draw(SimulationRandom random)
     {

@@ -1,0 +1,55 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Replication;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>A node whose keys a full resynchronisation replaces after an accepted loss keeps its files aside.</summary>
+internal sealed class KeptFilesChecker
+{
+    private readonly ClusterWorld _world;
+    private readonly Host _node;
+    private readonly HostProcess? _process;
+    private readonly long _epoch;
+    private bool _isOverwritten;
+
+    private KeptFilesChecker(ClusterWorld world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
+
+    /// <summary>Follows a member that has keys, until it enters a later epoch than this one.</summary>
+    public static void Watch(ClusterWorld world, Host node, long epoch)
+    {
+        var checker = new KeptFilesChecker(world, node, epoch);
+        world.Logged += checker.OnLogged;
+        world.Monitoring.Heard += checker.OnHeard;
+    }
+
+    private void OnLogged(Host host, string line)
+    {
+        if (host != _node)
+            return;
+        _isOverwritten |= line.EndsWith("sync: Finished with success", StringComparison.Ordinal);
+
+        // The master has all that this node had.
+        if (!_isOverwritten && line.StartsWith("Successful partial resynchronization", StringComparison.Ordinal))
+            Stop();
+    }
+
+    private void OnHeard(Host host, NodeInfo info)
+    {
+        if (host != _node || info.Quorum is not { } quorum || quorum.Epoch <= _epoch)
+            return;
+        Stop();
+        if (!_isOverwritten || _node.Process != _process || !EpochGeneration.IsLossAcceptedBetween(_epoch, quorum.Epoch))
+            return;
+        _world.Count("nodes that were overwritten after an accepted loss");
+        if (!_node.Disk.Files.Any(file => file.Path.StartsWith($"{_node.Directory}/{DataFiles.KeptName}/", StringComparison.Ordinal)))
+            _world.Fail("accepted loss", $"the keys of {_node} from epoch {_epoch} were overwritten, and it has kept no files aside");
+    }
+
+    private void Stop()
+    {
+        _world.Logged -= OnLogged;
+        _world.Monitoring.Heard -= OnHeard;
+    }
+}
