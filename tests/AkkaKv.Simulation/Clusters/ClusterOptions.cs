@@ -74,6 +74,9 @@ internal sealed record ClusterOptions
     /// <summary>Something reads the data nodes' reports about the cluster all the time.</summary>
     public bool HasExporter { get; init; }
 
+    /// <summary>The links between masters and replicas are a bottleneck of their own.</summary>
+    public bool HasCongestedReplication { get; init; }
+
     public WorkloadOptions Workload { get; init; } = new();
 
     public bool HasShards => Layout != Layout.OneMaster;
@@ -139,6 +142,7 @@ internal sealed record ClusterOptions
             HasRestore = random.Chance(0.1),
             HasPassword = random.Chance(0.25),
             HasExporter = layout != Layout.OneMaster && random.Chance(0.1),
+            HasCongestedReplication = hasQuorum && random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
     }

@@ -16,6 +16,7 @@ internal static class NetworkFaults
         new("firewall", RaiseFirewall),
         new("reset-connections", (scene, host) => ForSomeConnections(scene, host, end => { end.Reset(); end.Peer.Reset(); })),
         new("stall-connections", (scene, host) => ForSomeConnections(scene, host, end => Stall(scene, scene.Random.Chance(0.5) ? end : end.Peer))),
+        new("stall-replication", StallReplication) { Fits = options => options.HasCongestedReplication, ChanceMin = 1 },
         new("bad-weather", (scene, _) => Storm(scene)),
     ];
 
@@ -79,6 +80,18 @@ internal static class NetworkFaults
     }
 
     private static void Stall(FaultScene scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
+
+    /// <summary>The stream or its acknowledgements stall for some seconds at all replicas of a master. Held replies time out, but the master mostly stays, and with it their writes.</summary>
+    private static bool StallReplication(FaultScene scene, Host host)
+    {
+        var shard = scene.GroupOf(host);
+        if (!host.HasData || scene.World.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
+            return false;
+        var (addresses, durationUs, stallsStream) = (AddressesOf(shard), 1000 * scene.Random.Between(500, 4_500), scene.Random.Chance(0.5));
+        foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == master.Address && end.Port == Topology.DataPort && addresses.Contains(end.Peer.Host)))
+            (stallsStream ? end : end.Peer).Stall(durationUs);
+        return true;
+    }
 
     private static bool Storm(FaultScene scene)
     {
