@@ -289,11 +289,11 @@ internal sealed class ShardQuorum : IReplyQuorum
     }
 
     /// <summary>The data of another server have taken the place of the node's.</summary>
-    public void DataReplaced(long masterEpoch)
+    public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (_journal is not { } journal)
             return;
-        Standing.DataReplaced(masterEpoch);
+        Standing.DataReplaced(masterEpoch, members);
         journal.DataReplaced();
     }
 

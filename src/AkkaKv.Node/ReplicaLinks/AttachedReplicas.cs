@@ -70,6 +70,9 @@ internal sealed class AttachedReplicas
     /// <summary>Partial resynchronisations asked for and not granted.</summary>
     public long RefusedPartialSyncs { get; private set; }
 
+    /// <summary>The members of the quorum at the end of the stream; empty without a quorum.</summary>
+    public IReadOnlyList<string> QuorumMembers => _quorum?.Standing.Members ?? [];
+
     private long Now => _context.MonotonicMs;
 
     private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);

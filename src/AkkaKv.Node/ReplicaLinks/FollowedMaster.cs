@@ -205,7 +205,7 @@ internal sealed class FollowedMaster
         Change(Mark);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
-        _quorum.DataReplaced(load.MasterEpoch);
+        _quorum.DataReplaced(load.MasterEpoch, load.QuorumMembers);
         RenewSession(nowMs, load.StreamDatabase);
         _context.Engine.KeyChanges.DataLoaded(nowMs);
         Session.Failed.Forget();

@@ -126,6 +126,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
         {
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
+            QuorumMembers = replicas.QuorumMembers,
         };
         _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000) }, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);

@@ -34,6 +34,9 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The database that the stream has selected behind the snapshot.</summary>
     public int StreamDatabase => Math.Max(_loader.StreamDatabase, 0);
 
+    /// <summary>The members of the master's quorum at the moment of the snapshot; empty if it does not name any.</summary>
+    public IReadOnlyList<string> QuorumMembers => _loader.QuorumMembers;
+
     /// <summary>The texts of the master's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 

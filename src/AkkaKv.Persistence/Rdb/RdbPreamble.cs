@@ -16,6 +16,12 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The field with the seed of the data's hashes, as 16 hexadecimal digits: who loads it understands the cursors that clients have.</summary>
     internal static ReadOnlySpan<byte> HashSeedName => "akkakv-hash-seed"u8;
 
+    /// <summary>The field with <see cref="QuorumMembers"/>, separated by commas.</summary>
+    internal static ReadOnlySpan<byte> QuorumMembersName => "akkakv-quorum-members"u8;
+
+    /// <summary>In a snapshot for replicas, the members of the shard's quorum: the snapshot replaces the marks in the stream that have changed them. Otherwise empty.</summary>
+    public IReadOnlyList<string> QuorumMembers { get; init; } = [];
+
     /// <summary>The texts of the server's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries { get; init; } = [];
 
@@ -40,6 +46,8 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
         // Redis, and versions of ours that do not know it, pass over it.
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
+        if (QuorumMembers.Count > 0)
+            writer.Aux(QuorumMembersName, Encoding.UTF8.GetBytes(string.Join(',', QuorumMembers)));
         foreach (var library in FunctionLibraries)
             writer.FunctionLibrary(library);
     }

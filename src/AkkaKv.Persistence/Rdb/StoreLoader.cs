@@ -27,6 +27,9 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     /// <summary>Where in that history its data stand; -1 if the RDB does not say.</summary>
     public long ReplicationOffset { get; private set; } = -1;
 
+    /// <summary>See <see cref="RdbPreamble.QuorumMembers"/>.</summary>
+    public IReadOnlyList<string> QuorumMembers { get; private set; } = [];
+
     /// <summary>The texts of the libraries of functions, which belong to the server and not to the store.</summary>
     public List<byte[]> FunctionLibraries { get; } = [];
 
@@ -42,6 +45,8 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
             ReplicationOffset = offset;
         else if (name.SequenceEqual(RdbPreamble.HashSeedName) && Utf8Parser.TryParse(value, out ulong seed, out var digits, 'x') && digits == value.Length)
             store.TryReseed(seed);
+        else if (name.SequenceEqual(RdbPreamble.QuorumMembersName))
+            QuorumMembers = Encoding.UTF8.GetString(value).Split(',', StringSplitOptions.RemoveEmptyEntries);
         if (!name.SequenceEqual("repl-stream-db"u8))
             return;
         if (!Utf8Parser.TryParse(value, out int index, out var used) || used != value.Length || index < -1 || index >= store.DatabaseCount)

@@ -75,8 +75,11 @@ public sealed class QuorumStanding(string name)
 
     /// <summary>The data of another server have taken the place of the node's.</summary>
     /// <param name="masterEpoch">The epoch of the master that gave them, and knew that it had everything; 0: nobody knows what they lack.</param>
-    public void DataReplaced(long masterEpoch)
+    /// <param name="members">Who counts in the history of the new data. Empty from Redis or an earlier release, which do not say.</param>
+    public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
+        if (members.Count > 0)
+            Members = members;
         (Epoch, IsWhole) = (masterEpoch, IsWhole && masterEpoch > 0);
         Continue();
     }

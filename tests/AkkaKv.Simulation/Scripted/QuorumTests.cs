@@ -68,6 +68,26 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
     }
 
     [Fact]
+    public void A_member_that_missed_a_change_of_the_members_learns_them_with_a_full_resynchronisation()
+    {
+        Start(new() { NodesPerShard = 5, DataTuning = ["replication.backlog-size=16kb"] });
+        var (master, absent, removed) = (Master, Replicas[0], Replicas[1]);
+        var members = string.Join(' ', World.DataHosts.Except([removed]).Select(node => node.Plan.DataAddress));
+        Stop(absent);
+        Assert.Equal("OK", Ask(master, "CONFIG", "SET", "quorum-nodes", members));
+        Await("four members", () => Info(master, "replication", "quorum_nodes_present") == "3/4");
+        for (var write = 0; write < 20; write++)
+            Assert.Equal("OK", Ask(master, "SET", "key", new string('x', 20_000)));
+        var fullSyncs = Info(master, "stats", "sync_full");
+
+        Restart(absent);
+        AwaitOrder();
+
+        Assert.NotEqual(fullSyncs, Info(master, "stats", "sync_full"));
+        Assert.EndsWith($"members={members}", Info(absent, "replication", "quorum_standing"));
+    }
+
+    [Fact]
     public void With_found_shards_a_lost_member_is_replaced_by_a_node_that_is_left_over()
     {
         Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=3s"] });

@@ -168,9 +168,9 @@ public class QuorumLeadershipTests
         Assert.False(standing.IsWhole);
         standing.Pass(new QuorumMark(3, Members, "now"));
         Assert.True(standing.IsWhole);
-        standing.DataReplaced(masterEpoch: 4);
+        standing.DataReplaced(masterEpoch: 4, Members);
         Assert.True(standing.IsWhole);
-        standing.DataReplaced(masterEpoch: 0);
+        standing.DataReplaced(masterEpoch: 0, members: []);
         Assert.False(standing.IsWhole);
     }
 

@@ -116,7 +116,7 @@ public sealed class StandingJournalTests : IDisposable
         var files = node.AppendOnlyFile;
         BreakWrites();
         node.History.AdoptFullSync(node.History.Id, files.Offset + 5_000);
-        node.Standing.DataReplaced(masterEpoch: 3);
+        node.Standing.DataReplaced(masterEpoch: 3, node.Standing.Members);
         node.Journal.DataReplaced();
         Assert.True(node.Journal.MayConfirm);
         Assert.False(File.Exists(FilePath));
