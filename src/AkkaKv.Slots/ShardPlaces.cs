@@ -81,8 +81,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     /// <param name="node">The node.</param>
     /// <param name="isWhole">Whether it has every write that it ever confirmed.</param>
     /// <param name="members">Who counted when it last heard from a master; empty: it never did. This stands in until the shard's master reports.</param>
-    /// <param name="view">What is known of the cluster.</param>
-    public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members, ClusterView view)
+    public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members)
     {
         if (!_nodes.TryGetValue(node, out var heard))
             return;
@@ -90,7 +89,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
             _mayLackWrites.Remove(node);
         else
             _mayLackWrites.Add(node);
-        if (members.Count > 0 && view.Find(heard.ShardName) is not null)
+        if (members.Count > 0 && heard.ShardName.Length > 0)
             _counting.TryAdd(heard.ShardName, members);
     }
 
@@ -152,6 +151,10 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
         // If the others of its shard leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard it.
         if (waitedMs < _turnMs + GatherMs || now - since < GatherMs)
+            return LeaveVerdict.Stay;
+
+        // Until a node has named its members, a shard looks like one without a quorum, for which one node is enough.
+        if (!KnowsMembers(shard.Name, now))
             return LeaveVerdict.Stay;
         if (GoesOn(shard, now))
             return IsMajority(shard, Staying(shard, now).Where(one => !_mayLackWrites.Contains(one))) ? LeaveVerdict.Go : LeaveVerdict.Stay;

@@ -46,7 +46,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
         if (QuorumReport.TryRead(status.Quorum) is not { } quorum)
             return;
         var node = new ShardNode(status.Host, status.Port);
-        Places.HearStanding(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : [], view);
+        Places.HearStanding(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
         if (quorum.Epoch == 0)
             Places.HearConfiguredMembers(node, quorum.Members);
         if (status.IsMaster)

@@ -76,6 +76,28 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         Assert.Null(places.MayLeave(Leaving.Master, Leaving.Name, 30_000, new ClusterView(View.Map, [View.Shards[0]]), StopAt));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_sentinel_that_has_just_begun_to_watch_a_shard_does_not_let_its_majority_go(bool hasHeardMembers)
+    {
+        var places = new ShardPlaces(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
+        var unwatched = new ClusterView(View.Map, [View.Shards[0]]);
+        for (long now = 0; now <= 4_000; now += 500)
+        {
+            if (hasHeardMembers)
+            {
+                places.Hear(Leaving.Master, Leaving.Name, now);
+                places.HearStanding(Leaving.Master, isWhole: true, [.. Leaving.Nodes.Select(node => node.ToString())]);
+            }
+
+            foreach (var node in Leaving.Replicas)
+                places.MayLeave(node, Leaving.Name, now, unwatched, now);
+        }
+
+        Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_300, View, 4_300));
+    }
+
     [Fact]
     public void A_node_may_go_before_there_has_ever_been_a_slot_map()
     {
@@ -90,11 +112,11 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     {
         var places = Sentinel(turn: 0, startedAt: 0);
         places.Hear(Leaving.Replicas[1], Leaving.Name, StopAt);
-        places.HearStanding(Leaving.Replicas[1], isWhole: false, [], View);
+        places.HearStanding(Leaving.Replicas[1], isWhole: false, []);
         places.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
         Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
 
-        places.HearStanding(Leaving.Replicas[1], isWhole: true, [], View);
+        places.HearStanding(Leaving.Replicas[1], isWhole: true, []);
 
         Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
     }

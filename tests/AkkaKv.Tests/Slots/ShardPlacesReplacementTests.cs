@@ -48,7 +48,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
         Start(inShard: Nodes[1..3], spares: Nodes[..1]);
         var view = ViewOf(Nodes[..3]);
         Run(view, 500);
-        _places.HearStanding(Nodes[1], isWhole: true, _members, view);
+        _places.HearStanding(Nodes[1], isWhole: true, _members);
 
         Run(view, 2_000);
 
