@@ -222,6 +222,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             default:
                 throw new ArgumentException($"{obj.GetType()} is not a node message.", nameof(obj));
         }
+        if (obj is SentinelNews { ClusterId.Length: > 0 } news)
+            writer.Write(news.ClusterId);
         writer.Flush();
         return stream.ToArray();
     }
@@ -255,7 +257,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
             },
             AtWorkManifest => new KeyspaceAtWork(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
-            MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()),
+            MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             ViewAskedManifest => new SentinelViewAsked { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
             LeavesManifest => new MasterLeaves(reader.ReadString()),
@@ -341,7 +343,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 shards[i] = shards[i] with { Hostnames = [.. shards[i].Nodes.Select(_ => reader.ReadString())] };
         }
 
-        return new ShardsTold(map, shards) { IsWhole = isWhole };
+        return new ShardsTold(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
     }
 
     /// <summary>The list grows with what is read: no memory for what is only announced.</summary>

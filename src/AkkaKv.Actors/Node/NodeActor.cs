@@ -114,7 +114,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>Drops all messages of another cluster's nodes but their announcements.</summary>
     protected override bool AroundReceive(Receive receive, object message) =>
-        (message is NodeMessage and not NodeAnnouncement && _messenger.IsForeign(Sender.GetNode())) || base.AroundReceive(receive, message);
+        (message is NodeMessage other and not NodeAnnouncement && _messenger.IsForeign(other, Sender.GetNode())) || base.AroundReceive(receive, message);
 
     private IMailbox? MailboxOf(IActorRef actor) => actor.IsNobody() ? null : actor.AsMailbox(Self);
 

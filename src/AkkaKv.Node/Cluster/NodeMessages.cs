@@ -7,6 +7,13 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>What the nodes of a cluster tell each other. A closed set: <see cref="NodeMessageSerializer"/> knows each by name.</summary>
 public abstract record NodeMessage;
 
+/// <summary>What a sentinel sends to members unasked. It can reach a process that has just taken over a member's address, before either has heard the other's cluster id.</summary>
+public abstract record SentinelNews : NodeMessage
+{
+    /// <summary>The sender's, as in <see cref="ClusterIds"/>; empty in an answer to an announcement, and from earlier versions.</summary>
+    public string ClusterId { get; init; } = "";
+}
+
 /// <summary>Who a node is; told to the sentinels when they are seen, and ever again.</summary>
 /// <param name="Roles">The node's roles: <c>data</c>, <c>sentinel</c>, <c>gateway</c>.</param>
 /// <param name="Host">The address that clients and other nodes reach its RESP port under.</param>
@@ -45,7 +52,7 @@ public sealed record SlotMapRecalled(SlotMap Map) : NodeMessage;
 /// <summary>A sentinel's word on the shards: to all nodes when it changes, and to a node that knows something else.</summary>
 /// <param name="Map">Which shard has which slots; null: nothing new.</param>
 /// <param name="Shards">The shards that have changed, or all.</param>
-public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : NodeMessage
+public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNews
 {
     /// <summary>These are all shards that there are.</summary>
     public bool IsWhole { get; init; }
@@ -135,7 +142,7 @@ public sealed record MasterLeaves(string MasterName) : NodeMessage;
 /// <param name="Host">The master's address.</param>
 /// <param name="Port">The master's port.</param>
 /// <param name="ConfigEpoch">The epoch of the failover that made it the master; the larger one is the newer.</param>
-public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : NodeMessage;
+public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelNews;
 
 /// <summary>Asks a sentinel's node what it sees. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
 public sealed record SentinelViewAsked : NodeMessage

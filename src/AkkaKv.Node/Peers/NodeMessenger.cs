@@ -2,6 +2,7 @@ using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Identity;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Peers;
 
@@ -11,11 +12,15 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
     /// <summary>Whether the node has announced another cluster's id.</summary>
     public bool IsForeign(HostPort node) => memory?.Foreign.Has(node) == true;
 
+    /// <summary>Whether a message comes from another cluster.</summary>
+    public bool IsForeign(NodeMessage message, HostPort sender) =>
+        IsForeign(sender) || (message is SentinelNews news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
+
     /// <summary>Tells one node.</summary>
     public void Tell(HostPort node, NodeMessage message)
     {
         if (message is NodeAnnouncement || !IsForeign(node))
-            links.At(node, ActorNames.Node).Post(message);
+            links.At(node, ActorNames.Node).Post(message is SentinelNews news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
     }
 
     /// <summary>Tells the members that have a role.</summary>

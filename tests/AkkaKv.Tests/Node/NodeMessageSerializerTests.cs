@@ -24,6 +24,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new ShareAsked(new ShareToMove("shard1", "shard2", 0.25), 7),
         new ShareAsked(new ShareToMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
         new MasterChanged("mymaster", "db-1.example", 65535, 42),
+        new MasterChanged("mymaster", "db-1.example", 65535, 42) { ClusterId = new string('c', 32) },
         new MasterLeaves("mymaster"),
         new SlotMapAsked(),
         new SlotMapRecalled(SlotMap.Even(["shard1", "shard2"])),
@@ -95,6 +96,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         Assert.Equal(told.Map, back.Map);
         Assert.Equal(told.Shards, back.Shards);
         Assert.False(back.IsWhole);
+        Assert.Equal("pending", Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
         Assert.True(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
         var plain = new ShardsTold(told.Map, [shard]) { IsWhole = true };
         var ofEarlierVersion = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
