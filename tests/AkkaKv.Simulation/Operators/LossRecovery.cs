@@ -1,5 +1,7 @@
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -21,13 +23,11 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         var endMs = world.Queue.NowMs + timeoutMs;
         do
         {
-            // A node whose files are damaged exits until it has evidence of a complete copy, so it gets an empty disk unless it can be repaired.
+            // A node whose files are damaged exits until it has evidence of a complete copy, so it is emptied unless it can be repaired.
             foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
-                if (IncrementRepair.TryTruncate(world, node))
-                    continue;
-                node.Kill();
-                node.Wipe();
+                if (!IncrementRepair.TryTruncate(world, node))
+                    Empty(node);
             }
             StartNewNodes();
             AcceptLosses();
@@ -39,6 +39,21 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         if (missing is null)
             accepted.Check();
         return missing;
+    }
+
+    /// <summary>A sentinel in the same process keeps its file: a majority that forgets its votes elects twice in an epoch.</summary>
+    private void Empty(Host node)
+    {
+        node.Kill();
+        if (!node.HasSentinel)
+        {
+            node.Wipe();
+            return;
+        }
+
+        world.Trace.Note(node.Name, "has its data files moved away");
+        node.Disk.Restore(new DiskSnapshot([], []), path => FileFaults.IsDataFile(path) || path == $"{node.Directory}/quorum.json");
+        node.NoteRepair();
     }
 
     private void AcceptLosses()
