@@ -23,6 +23,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly Dictionary<string, (long Since, HostPort Followed)> _masterless = new(StringComparer.Ordinal);
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
+    private readonly RepeatedLines _repeated = new();
     private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.GoesOn(shard, now) != false);
 
     /// <summary>Whether a master is a shard's.</summary>
@@ -76,8 +77,11 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         TakeOptions();
         if (_sharing.Hear(load, view, now) is not { } share)
             return null;
-        log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
-        return new ShareAsked(share, view.Map!.Version);
+
+        // A master that cannot give them is asked again with each report.
+        if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
+            log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
+        return new ShareAsked(share, view.Map.Version);
     }
 
     /// <summary>What moves, and what is to move next, in words for an operator.</summary>
