@@ -71,6 +71,8 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     {
         var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && now - known.HeardAt < SilenceMaxMs;
         _nodes[node] = isSame ? known! with { HeardAt = now } : new HeardNode(shardName, now, now);
+        if (known is not null && known.ShardName != shardName)
+            _nodes[node] = _nodes[node] with { PlaceChangedAt = now };
         if (shardName.Length > 0)
             _names.Add(shardName);
         if (!IsLeaving(node, now))
@@ -157,7 +159,7 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
         if (!KnowsMembers(shard.Name, now))
             return LeaveVerdict.Stay;
         if (GoesOn(shard, now))
-            return IsMajority(shard, Staying(shard, now).Where(one => !_mayLackWrites.Contains(one))) ? LeaveVerdict.Go : LeaveVerdict.Stay;
+            return IsMajority(shard, Staying(shard, now).Where(one => !MayLackWrites(one, shard, now))) ? LeaveVerdict.Go : LeaveVerdict.Stay;
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && GoesOn(other, now)))
         {
             if (!HasRelief(shard, view, now))
@@ -416,6 +418,10 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
 
     private IEnumerable<ShardNode> Staying(Shard shard, long now) => shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now));
 
+    /// <summary>A member that has lost its disk answers at its address, but reports no standing until shortly after it has got its place back.</summary>
+    private bool MayLackWrites(ShardNode node, Shard shard, long now) =>
+        _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.PlaceChangedAt < IntroducedMs));
+
     /// <summary>Without a quorum, one node is enough.</summary>
     private bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
         _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
@@ -438,6 +444,9 @@ public sealed class ShardPlaces(IPlaceEffects effects, int nodesPerShard, long r
     {
         /// <summary>When it was given a place that it does not speak of yet.</summary>
         public long PlacedAt { get; init; } = long.MinValue / 2;
+
+        /// <summary>When it began to name another shard than before.</summary>
+        public long PlaceChangedAt { get; init; } = long.MinValue / 2;
 
         public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
     }

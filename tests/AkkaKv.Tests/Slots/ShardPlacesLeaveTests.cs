@@ -121,6 +121,23 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
     }
 
+    [Fact]
+    public void A_node_stays_until_a_wiped_member_has_its_place_back_and_has_every_write()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        var wiped = Leaving.Replicas[1];
+        LeaveVerdict? AskAfter(long waitedMs) => places.MayLeave(Leaving.Replicas[0], Leaving.Name, waitedMs, View, StopAt + waitedMs);
+        places.Hear(wiped, "", StopAt);
+        AskAfter(0);
+        Assert.Equal(LeaveVerdict.Stay, AskAfter(1_000));
+
+        places.Hear(wiped, Leaving.Name, StopAt + 1_500);
+        Assert.Equal(LeaveVerdict.Stay, AskAfter(1_600));
+
+        places.HearStanding(wiped, isWhole: true, []);
+        Assert.Equal(LeaveVerdict.Go, AskAfter(3_500));
+    }
+
     [Theory]
     [InlineData(true, "shard1", LeaveVerdict.Stay)]
     [InlineData(false, "shard2", LeaveVerdict.Stay)]
