@@ -271,7 +271,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
             }),
             ShareManifest => ReadShareAsked(reader),
-            PlaceManifest => new PlaceTold(reader.ReadString(), ReadNodes(reader)),
+            PlaceManifest => new PlaceTold(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             QuorumNodesManifest => new QuorumNodesTold(reader.ReadString(), reader.ReadString()),
             LeaveAskedManifest => new LeaveAsked(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             LeaveAnsweredManifest => new LeaveAnswered((LeaveVerdict)reader.ReadByte()),

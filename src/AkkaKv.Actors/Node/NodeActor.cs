@@ -9,6 +9,7 @@ using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Peers;
+using AkkaKv.Node.Placement;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
@@ -76,6 +77,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<ShardLoadTold>(OnLoad);
         Receive<ShareAsked>(OnShareAsked);
         Receive<QuorumNodesTold>(told => _keyspace.Tell(told, Sender));
+        Receive<PlaceTold>(told => Context.ActorSelection($"../{ActorNames.Place}").Tell(new PlaceChecked(told), Self));
         Receive<AskSentinels>(_ => OnAskSentinels());
         Receive<SentinelViewAsked>(OnViewAsked);
     }

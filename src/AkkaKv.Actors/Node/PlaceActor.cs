@@ -25,7 +25,10 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
         Receive<ActorTurns.Work>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
-        Receive<PlaceTold>(assignment.OnTold);
+
+        // Only the node's actor knows the cluster's id.
+        Receive<PlaceTold>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
+        Receive<PlaceChecked>(told => assignment.OnTold(told.Place));
         Receive<PlaceChosen>(assignment.OnChosen);
         Receive<PlaceGivenUp>(assignment.OnGivenUp);
         Receive<AskToLeave>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));

@@ -61,7 +61,7 @@ public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : Sen
 /// <summary>A sentinel gives a data node that has none its place among the shards, or takes it from one whose shard has no slots any more.</summary>
 /// <param name="ShardName">The shard; empty: the node has no place any more.</param>
 /// <param name="Nodes">The shard's nodes, its master first.</param>
-public sealed record PlaceTold(string ShardName, IReadOnlyList<ShardNode> Nodes) : NodeMessage;
+public sealed record PlaceTold(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNews;
 
 /// <summary>A sentinel's word to a master on who is to count in its quorum from now on.</summary>
 /// <param name="ShardName">The master's shard.</param>

@@ -8,6 +8,10 @@ namespace AkkaKv.Node.Placement;
 /// <param name="Place">The assignment.</param>
 internal sealed record PlaceChosen(PlaceTold Place);
 
+/// <summary>A sentinel's assignment does not come from another cluster.</summary>
+/// <param name="Place">The assignment.</param>
+internal sealed record PlaceChecked(PlaceTold Place);
+
 /// <summary>The node was told to stop. Answered with a <see cref="LeaveVerdict"/> when it may; never with <see cref="LeaveVerdict.Stay"/>.</summary>
 /// <param name="SinceMs">When it was told, by <see cref="IClock.MonotonicMs"/>.</param>
 internal sealed record AskToLeave(long SinceMs);

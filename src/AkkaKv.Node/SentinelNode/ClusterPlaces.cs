@@ -9,11 +9,12 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Carries what data nodes say to <see cref="ShardPlaces"/>, and what that decides to the nodes.</summary>
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="wanted">How large the shards are to be.</param>
+/// <param name="profile">Knows the cluster's id.</param>
 /// <param name="masters">The watched masters.</param>
 /// <param name="slots">The slot map and the shards.</param>
 /// <param name="links">Reaches the nodes.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IPlaceEffects
+internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IPlaceEffects
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];
 
@@ -59,7 +60,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, W
     /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);
 
-    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Place, new PlaceTold(shardName, nodes));
+    void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Place, new PlaceTold(shardName, nodes) { ClusterId = profile.ClusterId });
 
     void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, ActorNames.Node, new QuorumNodesTold(shardName, string.Join(' ', members)));
 

@@ -20,7 +20,7 @@ internal sealed class SentinelShards
     {
         (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
         if (settings.FoundShards is { } found)
-            _places = new ClusterPlaces(settings, found, masters, slots, links, log);
+            _places = new ClusterPlaces(settings, found, profile, masters, slots, links, log);
         _growth = new ClusterGrowth(settings, profile, masters, _places, log);
     }
 

@@ -27,4 +27,31 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
 
         Assert.Equal("master", Info(node, "replication", "role"));
     }
+
+    [Fact]
+    public void It_does_not_take_the_place_that_was_meant_for_the_spare_at_its_address()
+    {
+        Start(new() { Layout = Layout.FoundShards });
+        var (first, last, node) = (Node(4), Node(5), Node(6));
+        var (id, path) = (Info(Node(1), "replication", "cluster_id"), PathOf(node, "cluster.json"));
+        Add(first);
+        Add(node);
+        Await("the cluster id in the spare's file", () => ReadFile(node, path).Contains(id, StringComparison.Ordinal));
+        World.Run(2_000);
+        Kill(node);
+        WriteFile(node, path, ReadFile(node, path).Replace(id, new string('f', ClusterIds.Length), StringComparison.Ordinal));
+        Restart(node);
+
+        Add(last);
+        AwaitLog(last, "belongs to shard2");
+        World.Run(2_000);
+
+        Assert.Equal("master", Info(node, "replication", "role"));
+    }
+
+    private static void Add(Host spare)
+    {
+        spare.IsWanted = true;
+        spare.Start();
+    }
 }

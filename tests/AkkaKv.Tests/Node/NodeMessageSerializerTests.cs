@@ -105,6 +105,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var placed = Assert.IsType<PlaceTold>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
         Assert.Equal("shard3", placed.ShardName);
         Assert.Equal(place.Nodes, placed.Nodes);
+        Assert.Equal("pending", Assert.IsType<PlaceTold>(_serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
         Assert.Null(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
 
         var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = -3 };
