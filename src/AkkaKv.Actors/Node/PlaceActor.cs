@@ -26,7 +26,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         Receive<ActorTurns.Work>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
-        // Only the node's actor knows the cluster's id.
+        // Only NodeActor knows the cluster id. It drops another cluster's assignment, and returns any other as PlaceChecked.
         Receive<PlaceTold>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
         Receive<PlaceChecked>(told => assignment.OnTold(told.Place));
         Receive<PlaceChosen>(assignment.OnChosen);

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Placement;
 /// <param name="Place">The assignment.</param>
 internal sealed record PlaceChosen(PlaceTold Place);
 
-/// <summary>A sentinel's assignment does not come from another cluster.</summary>
+/// <summary>A sentinel's assignment that has passed the check of its cluster id.</summary>
 /// <param name="Place">The assignment.</param>
 internal sealed record PlaceChecked(PlaceTold Place);
 
