@@ -31,6 +31,9 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>A shard by its name; null: nothing was heard of it.</summary>
     public Shard? Find(string name) => _byName.GetValueOrDefault(name);
 
+    /// <summary>Whether a shard has slots, or some are on their way to it.</summary>
+    public bool HasOrAwaitsSlots(string shardName) => map is not null && (map.RangesOf(shardName).Count > 0 || map.Moves.Any(move => move.To == shardName));
+
     /// <summary>The same with this map, if it is newer.</summary>
     public ClusterView With(SlotMap next) => next.Version <= (map?.Version ?? 0) ? this : new ClusterView(next, shards);
 

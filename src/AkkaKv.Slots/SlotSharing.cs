@@ -5,8 +5,8 @@ namespace AkkaKv.Slots;
 /// <summary>When what <see cref="SlotBalance"/> finds is to be moved: seldom, and not for a load that will be another one soon.</summary>
 /// <param name="isEmptied">Whether a shard gives its slots away at a time, because its nodes are told to stop.</param>
 /// <param name="isWatched">Whether a shard's master is watched.</param>
-/// <param name="goesOn">Whether a shard has enough nodes to work at a time.</param>
-public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> goesOn)
+/// <param name="canServe">Whether a shard has the nodes to serve slots at a time.</param>
+public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> canServe)
 {
     /// <summary>A load that was told longer ago is no longer known.</summary>
     private const long LoadAgeMaxMs = 15_000;
@@ -99,5 +99,5 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
             : SlotBalance.Plan(map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 
     /// <summary>A shard without slots may lack the nodes to serve any.</summary>
-    private bool IsAble(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || goesOn(shard, now);
+    private bool IsAble(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);
 }

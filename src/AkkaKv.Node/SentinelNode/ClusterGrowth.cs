@@ -24,14 +24,14 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly RepeatedLines _repeated = new();
-    private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.GoesOn(shard, now) != false);
+    private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.CanServe(shard, now) != false);
 
     /// <summary>Whether a master is a shard's.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
     /// <summary>
     /// A node says which shard it belongs to. Returns the masters that are watched already and turn out to be shards' only now, after a restart of this sentinel: those that a node or, among shards that nobody
-    /// declares, the slot map names. The latter may be over, and would be watched for ever.
+    /// declares, that the sentinels have made. The latter may be over, and would be watched for ever.
     /// </summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
@@ -42,7 +42,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
             _joined.Remove(name);
         var isNamed = announcement.Knows is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(places is not null && ShardPlaces.IsOver(name, view));
         List<MasterSummary> joining =
-            [.. masters.Masters.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (places is not null && view.Map?.Shards.Contains(master.Name) == true)))];
+            [.. masters.Masters.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (places is not null && WasFounded(master, announcement, view))))];
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
             _newcomers[(announcement.Host, announcement.Port)] = name;
@@ -89,6 +89,13 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     {
         TakeOptions();
         return _sharing.Explain(view, now);
+    }
+
+    /// <summary>A shard that has never had slots is not in the map. It is told from a master that a user has added by its name and its nodes.</summary>
+    private static bool WasFounded(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
+    {
+        var node = new HostPort(announcement.Host, announcement.Port);
+        return view.Map?.Shards.Contains(master.Name) == true || (NodePlacement.IsGeneratedName(master.Name) && (master.NodeAddress == node || master.ReplicaAddresses.Contains(node)));
     }
 
     private void TakeOptions()

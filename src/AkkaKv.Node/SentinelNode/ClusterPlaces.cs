@@ -18,14 +18,16 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];
 
+    IEnumerable<string> IPlaceEffects.RememberedNames => masters.RememberedNames;
+
     private ShardPlaces Places => field ??= new ShardPlaces(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
     /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
     public bool IsEmptied(string shardName, long now) => Places.IsEmptied(shardName, now);
 
-    /// <summary>Whether a shard works with the nodes that it has.</summary>
-    public bool GoesOn(Shard shard, long now) => Places.GoesOn(shard, now);
+    /// <inheritdoc cref="ShardPlaces.CanServe"/>
+    public bool CanServe(Shard shard, long now) => Places.CanServe(shard, now);
 
     /// <summary>A node says who it is, every second.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort address, long now)

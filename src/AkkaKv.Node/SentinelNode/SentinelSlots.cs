@@ -125,6 +125,9 @@ internal sealed class SentinelSlots(
     {
         var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);
         Learn(view, new ShardsTold(view.Map, view.Shards) { IsWhole = true });
+
+        // The journal no longer has the master, and a restart must not bring it back.
+        writer.Schedule();
     }
 
     /// <summary>A node that is down has no name: a sentinel that has started since could not know it, and all are to say the same.</summary>

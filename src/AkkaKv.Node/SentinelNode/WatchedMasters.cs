@@ -31,6 +31,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The monitors, ordered by their masters' names.</summary>
     public IEnumerable<IMailbox> Monitors => _entries.Values.Select(entry => entry.Monitor);
 
+    /// <summary>The names of the masters that are watched or ever were.</summary>
+    public IEnumerable<string> RememberedNames => _entries.Keys.Concat(journal.State.Removed);
+
     /// <summary>The monitor of a master; null if it is not watched.</summary>
     public IMailbox? Find(string masterName) => _entries.GetValueOrDefault(masterName)?.Monitor;
 

@@ -46,5 +46,22 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         Assert.False(isMet);
     }
 
+    [Fact]
+    public void A_shard_that_never_had_slots_is_forgotten_for_good_when_its_master_is_in_another()
+    {
+        Start(TwoShards);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "MONITOR", "shard3", ReplicaOf("shard1").Address, $"{Topology.DataPort}", "2"));
+        AwaitLog(Sentinel, "shard3 has no slots and no nodes any more, and is forgotten");
+        World.Run(200);
+        var isWatchedAgain = false;
+        World.Logged += (_, line) => isWatchedAgain |= line.StartsWith("+monitor master shard3", StringComparison.Ordinal);
+
+        Kill(Sentinel);
+        Restart(Sentinel);
+        AwaitOrder();
+
+        Assert.False(isWatchedAgain);
+    }
+
     private Host ReplicaOf(string shard) => World.Monitoring.ShardOf(MasterOf(shard)).Except([MasterOf(shard)]).First();
 }

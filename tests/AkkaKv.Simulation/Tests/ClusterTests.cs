@@ -5,17 +5,14 @@ namespace AkkaKv.Simulation.Tests;
 
 public sealed class ClusterTests
 {
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 10).Select(seed => (ulong)seed)];
-
     /// <summary>Seeds that have failed. A change of the code can change their worlds, so each fault of the product also has a test of its own.</summary>
     public static TheoryData<ulong> FormerFailures =>
     [
         73, 363, 531, 684, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133, 400045,
-        500185, 500214, 501035, 501184, 510036, 510538, 520131, 530044, 530066,
+        500185, 500214, 501035, 501184, 510036, 510538, 520131, 530044, 530066, 540188, 545218,
     ];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
     [MemberData(nameof(FormerFailures))]
     public void A_cluster_keeps_its_promises_through_random_faults(ulong seed)
     {

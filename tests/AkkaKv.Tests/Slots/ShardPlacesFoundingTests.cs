@@ -32,6 +32,8 @@ public sealed class ShardPlacesFoundingTests : IPlaceEffects
 
     void IPlaceEffects.Count(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 
+    IEnumerable<string> IPlaceEffects.RememberedNames => [];
+
     bool IPlaceEffects.IsWatched(string shardName) => true;
 
     bool IPlaceEffects.IsRemoved(string shardName) => false;

@@ -206,6 +206,8 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
 
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
+    IEnumerable<string> IPlaceEffects.RememberedNames => [];
+
     bool IPlaceEffects.IsWatched(string shardName) => true;
 
     bool IPlaceEffects.IsRemoved(string shardName) => false;

@@ -158,6 +158,8 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
 
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
+    IEnumerable<string> IPlaceEffects.RememberedNames => [];
+
     bool IPlaceEffects.IsWatched(string shardName) => _isWatched || shardName != Name;
 
     bool IPlaceEffects.IsRemoved(string shardName) => _isRemoved;

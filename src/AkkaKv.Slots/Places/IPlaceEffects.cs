@@ -3,6 +3,9 @@ namespace AkkaKv.Slots;
 /// <summary>What <see cref="ShardPlaces"/> asks its host to do.</summary>
 public interface IPlaceEffects
 {
+    /// <summary>The shards that this sentinel watches or has ever watched, also before it restarted.</summary>
+    IEnumerable<string> RememberedNames { get; }
+
     /// <summary>Tells a data node its place.</summary>
     /// <param name="node">The node.</param>
     /// <param name="shardName">Its shard from now on; empty: it has no place any more.</param>

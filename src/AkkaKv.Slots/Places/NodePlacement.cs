@@ -52,16 +52,12 @@ public static class NodePlacement
         return counting.Count < nodesPerShard ? [.. counting, newcomer] : null;
     }
 
-    /// <summary>A name is never used twice: what was one shard's must not be taken for another's.</summary>
-    private static string NextName(IEnumerable<string> names)
-    {
-        var last = 0;
-        foreach (var name in names)
-        {
-            if (name.StartsWith(NamePrefix, StringComparison.Ordinal) && int.TryParse(name.AsSpan(NamePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                last = Math.Max(last, number);
-        }
+    /// <summary>Whether a name has the form of those that new shards get.</summary>
+    public static bool IsGeneratedName(string name) => NumberOf(name) is not null;
 
-        return string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{last + 1}");
-    }
+    /// <summary>A name is never used twice: what was one shard's must not be taken for another's.</summary>
+    private static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");
+
+    private static int? NumberOf(string name) =>
+        name.StartsWith(NamePrefix, StringComparison.Ordinal) && int.TryParse(name.AsSpan(NamePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -1,0 +1,79 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Decides whether a data node that was told to stop may, and what has to happen first: its shard gives its slots away, or spares take the places of its nodes.</summary>
+internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
+{
+    private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="ShardPlaces.IsEmptied"/>
+    public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < PlaceTimes.SilenceMaxMs;
+
+    /// <summary>Whether nodes of a shard leave and others that are left over take their places at once.</summary>
+    public bool IsRelieved(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < PlaceTimes.SilenceMaxMs;
+
+    /// <summary>See <see cref="ShardPlaces.MayLeave"/>.</summary>
+    public LeaveVerdict? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
+    {
+        var since = roster.HearLeaving(node, now);
+        if (IsEmptied(shardName, now))
+            _emptied[shardName] = now;
+        if (waitedMs < times.TurnMs || !times.IsWarm(now))
+            return LeaveVerdict.Stay;
+        if (view.Map is null)
+            return isNewCluster ? LeaveVerdict.Go : null;
+        if (view.Find(shardName) is not { } shard)
+            return view.HasOrAwaitsSlots(shardName) ? null : LeaveVerdict.Go;
+        if (!view.HasOrAwaitsSlots(shard.Name) || roster.IsSurplus(node, shard, now))
+            return LeaveVerdict.GoForGood;
+
+        // If the others of its shard leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard it.
+        if (waitedMs < times.TurnMs + PlaceTimes.GatherMs || now - since < PlaceTimes.GatherMs)
+            return LeaveVerdict.Stay;
+        if (!roster.KnowsMembers(shard.Name, now))
+            return LeaveVerdict.Stay;
+        if (roster.GoesOn(shard, now))
+            return roster.IsMajority(shard, roster.Staying(shard, now).Where(one => !roster.MayLackWrites(one, shard, now))) ? LeaveVerdict.Go : LeaveVerdict.Stay;
+        return DecideForStoppingShard(node, shard, view, now);
+    }
+
+    private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
+    {
+        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.GoesOn(other, now)))
+        {
+            if (!HasRelief(shard, view, now))
+                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
+            _relieved[shard.Name] = now;
+            return LeaveVerdict.Stay;
+        }
+
+        if (!IsEmptied(shard.Name, now))
+            effects.Say($"The nodes of {shard.Name} are told to stop: its slots go to other shards");
+        _emptied[shard.Name] = now;
+        return LeaveVerdict.Stay;
+    }
+
+    /// <summary>The whole cluster seems to stop. An operator who only meant to remove this node must learn that it is still needed.</summary>
+    private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
+    {
+        effects.Say($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
+        return LeaveVerdict.Go;
+    }
+
+    /// <summary>
+    /// Whether another shard may yet take a shard's slots: one of its nodes or a spare that is kept for it keeps running, or its nodes are down without having been told to stop.
+    /// If no data node at all keeps running, the whole cluster is stopping.
+    /// </summary>
+    private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
+    {
+        var running = roster.Nodes.Where(node => node.Value.IsThere(now) && !roster.WasToldToStop(node.Key)).Select(node => node.Value.ShardName).ToList();
+        return running.Exists(name => name != shard.Name)
+            || (running.Count > 0 && view.Shards.Any(other => other.Name != shard.Name && roster.IsMajority(other, other.Nodes.Where(node => !roster.WasToldToStop(node)))));
+    }
+
+    /// <summary>Whether somebody is left over, or has just got a place, or is in the shard and does not count yet, because it does not have everything.</summary>
+    private bool HasRelief(Shard shard, ClusterView view, long now) =>
+        roster.Nodes.Any(node => node.Value.ShardName.Length == 0 && !roster.IsLeaving(node.Key, now) && (node.Value.IsThere(now) || node.Value.IsRestarting(now))
+            && (roster.ShardThatCountsOn(node.Key, view, effects) ?? shard).Name == shard.Name)
+        || (roster.Counting.TryGetValue(shard.Name, out var counting) && roster.Staying(shard, now).Any(node => !counting.Contains(node.ToString())));
+}

@@ -1,0 +1,78 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Ends the shards that have no slots and will get none, and takes their place from nodes that no shard needs, so that they can get another.</summary>
+internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
+{
+    /// <summary>What a node has said last. It may have got another place since, and is not to lose that.</summary>
+    private const long FreshMs = 1_200;
+
+    /// <summary>A shard that has had no slots for so long is over, and its nodes are free.</summary>
+    private const long EmptyMaxMs = 15_000;
+
+    private readonly Dictionary<ShardNode, long> _surplusSince = [];
+    private readonly Dictionary<string, long> _emptySince = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a shard will end unless it gets slots.</summary>
+    public bool IsEnding(string shardName) => _emptySince.ContainsKey(shardName);
+
+    /// <summary>A node is not there any more.</summary>
+    public void Forget(ShardNode node) => _surplusSince.Remove(node);
+
+    /// <summary>Does what is due.</summary>
+    public void Look(ClusterView view, long now)
+    {
+        foreach (var shard in view.Shards)
+            EndIfEmpty(shard, view, now);
+        FreeNodes(view, now);
+    }
+
+    private void EndIfEmpty(Shard shard, ClusterView view, long now)
+    {
+        // One that is new has never been in the map.
+        var isNew = view.Map?.Shards.Contains(shard.Name) != true;
+        var left = roster.PresentIn(shard.Name, now);
+        if (view.HasOrAwaitsSlots(shard.Name) || (isNew && left.Count > 0 && MayBegin(shard, view, now)))
+        {
+            _emptySince.Remove(shard.Name);
+            return;
+        }
+
+        _emptySince.TryAdd(shard.Name, now);
+        var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.TurnMs;
+
+        // Whoever goes on watching a master that is in another shard would meddle there.
+        if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
+        {
+            effects.Say($"{shard.Name} has no slots and no nodes any more, and is forgotten");
+            _emptySince.Remove(shard.Name);
+            roster.ForgetShard(shard.Name);
+            effects.End(shard.Name);
+        }
+        else if (isLate)
+        {
+            foreach (var node in left)
+                effects.Place(node, "", []);
+        }
+    }
+
+    /// <summary>The first shards of a cluster may take long to load their files. A later one has no data, so its nodes begin anew if they cannot serve.</summary>
+    private bool MayBegin(Shard shard, ClusterView view, long now) =>
+        view.Map is null ? roster.GoesOn(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
+
+    private void FreeNodes(ClusterView view, long now)
+    {
+        foreach (var (node, heard) in roster.Nodes)
+        {
+            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now);
+            if (!isSurplus)
+                _surplusSince.Remove(node);
+            var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.TurnMs;
+            if (now - heard.HeardAt <= FreshMs && (isLate || ShardPlaces.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
+                effects.Place(node, "", []);
+        }
+    }
+
+    /// <summary>A node has its place in a shard that never began, because the one that was to be its master did not come: it had got another place, or was lost.</summary>
+    private bool IsStranded(HeardNode node, ClusterView view, long now) =>
+        node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.TurnMs && !view.HasOrAwaitsSlots(node.ShardName) && !effects.IsWatched(node.ShardName);
+}

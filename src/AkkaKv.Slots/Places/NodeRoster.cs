@@ -1,0 +1,128 @@
+namespace AkkaKv.Slots;
+
+/// <summary>What a sentinel has heard from the data nodes: their shards, their quorums, and who is told to stop.</summary>
+/// <param name="nodesPerShard">So many nodes make a shard.</param>
+internal sealed class NodeRoster(int nodesPerShard)
+{
+    /// <summary>A node that has been heard for so long has also named the members of its quorum, if it has one.</summary>
+    private const long IntroducedMs = 2_000;
+
+    private readonly Dictionary<ShardNode, HeardNode> _nodes = [];
+    private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
+    private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
+    private readonly HashSet<ShardNode> _mayLackWrites = [];
+
+    /// <summary>So many nodes make a shard.</summary>
+    public int NodesPerShard => nodesPerShard;
+
+    /// <summary>The nodes that have been heard lately.</summary>
+    public IReadOnlyDictionary<ShardNode, HeardNode> Nodes => _nodes;
+
+    /// <summary>Who counts in each shard's quorum. A shard is missing if it has no quorum, or no node has named the members.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> Counting => _counting;
+
+    /// <inheritdoc cref="ShardPlaces.Hear(ShardNode, string, long)"/>
+    public void Hear(ShardNode node, string shardName, long now)
+    {
+        var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsThere(now);
+        _nodes[node] = isSame ? known! with { HeardAt = now } : new HeardNode(shardName, now, now);
+        if (known is not null && known.ShardName != shardName)
+            _nodes[node] = _nodes[node] with { PlaceChangedAt = now };
+        if (!IsLeaving(node, now))
+            _leaving.Remove(node);
+    }
+
+    /// <inheritdoc cref="ShardPlaces.HearStanding"/>
+    public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members)
+    {
+        if (!_nodes.TryGetValue(node, out var heard))
+            return;
+        if (isWhole)
+            _mayLackWrites.Remove(node);
+        else
+            _mayLackWrites.Add(node);
+        if (members.Count > 0 && heard.ShardName.Length > 0)
+            _counting.TryAdd(heard.ShardName, members);
+    }
+
+    /// <inheritdoc cref="ShardPlaces.HearConfiguredMembers"/>
+    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
+    {
+        if (_nodes.TryGetValue(node, out var heard))
+            _nodes[node] = heard with { ConfiguredMembers = members };
+    }
+
+    /// <summary>A shard's master says who counts.</summary>
+    public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
+
+    /// <summary>A node asks whether it may stop. Returns since when it does.</summary>
+    public long HearLeaving(ShardNode node, long now)
+    {
+        var since = IsLeaving(node, now) ? _leaving[node].Since : now;
+        _leaving[node] = (since, now);
+        return since;
+    }
+
+    /// <summary>A node has been told its place.</summary>
+    public void NotePlaced(ShardNode node, long now) => _nodes[node] = _nodes[node] with { PlacedAt = now };
+
+    /// <summary>Forgets the nodes that have fallen silent, and returns them.</summary>
+    public List<ShardNode> ForgetSilent(long now)
+    {
+        List<ShardNode> silent = [.. _nodes.Where(node => !node.Value.IsThere(now) && !node.Value.IsRestarting(now)).Select(node => node.Key)];
+        foreach (var node in silent)
+        {
+            _nodes.Remove(node);
+            _mayLackWrites.Remove(node);
+        }
+
+        return silent;
+    }
+
+    /// <summary>A shard is gone.</summary>
+    public void ForgetShard(string shardName) => _counting.Remove(shardName);
+
+    /// <summary>The nodes that say that they belong to a shard; with the empty name, the spares.</summary>
+    public List<ShardNode> PresentIn(string shardName, long now) => [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsThere(now)).Select(node => node.Key)];
+
+    /// <summary>Until a node has named its members, a shard looks like one without a quorum.</summary>
+    public bool KnowsMembers(string shardName, long now) =>
+        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs && node.IsThere(now));
+
+    /// <summary>Whether a node asks for permission to stop.</summary>
+    public bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < PlaceTimes.SilenceMaxMs;
+
+    /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>
+    public bool WasToldToStop(ShardNode node) => _leaving.ContainsKey(node with { IsDown = false });
+
+    /// <summary>The nodes of a shard that are neither away nor about to be.</summary>
+    public IEnumerable<ShardNode> Staying(Shard shard, long now) => shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now));
+
+    /// <summary>Whether a shard works without the nodes that are away or about to be.</summary>
+    public bool GoesOn(Shard shard, long now) => IsMajority(shard, Staying(shard, now));
+
+    /// <inheritdoc cref="ShardPlaces.CanServe"/>
+    public bool CanServe(Shard shard, long now) =>
+        !shard.Master.IsDown && !IsMasterElsewhere(shard, now) && IsMajority(shard, Staying(shard, now).Where(node => !_mayLackWrites.Contains(node)));
+
+    /// <summary>The shard's master belongs to another one by now, or to none.</summary>
+    public bool IsMasterElsewhere(Shard shard, long now) =>
+        _nodes.TryGetValue(shard.Master with { IsDown = false }, out var master) && master.ShardName != shard.Name && master.IsThere(now);
+
+    /// <summary>A member that has lost its disk answers at its address, but reports no standing until shortly after it has got its place back.</summary>
+    public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
+        _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.PlaceChangedAt < IntroducedMs));
+
+    /// <summary>Without a quorum, one node is enough.</summary>
+    public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
+        _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
+
+    /// <summary>Whether a node is one too many in its shard, because another one had got its place when it came back: enough others count there, and all of them are at work.</summary>
+    public bool IsSurplus(ShardNode node, Shard shard, long now) =>
+        shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard && !counting.Contains(node.ToString())
+        && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
+
+    /// <summary>The watched shard with slots whose member a spare is, because it has lost its disk.</summary>
+    public Shard? ShardThatCountsOn(ShardNode spare, ClusterView view, IPlaceEffects effects) =>
+        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
+}

@@ -1,0 +1,163 @@
+namespace AkkaKv.Slots;
+
+/// <summary>
+/// Places for data nodes in a cluster whose shards nobody declares: newcomers become what is missing, a node that is away for long is replaced, and a shard whose nodes stop gives its slots away before.
+/// </summary>
+/// <remarks>
+/// Nothing is safe only because a sentinel does it: who writes is decided by leases, and who has which slots by the slot map. So the sentinels need not agree on places. They take turns: each acts some seconds later than
+/// the one before it in the list of voters, and finds nothing left to do when that one has done it.
+/// </remarks>
+public sealed class ShardPlaces
+{
+    private const long LookEveryMs = 500;
+
+    private readonly Dictionary<(string Shard, string Node), long> _awaySince = [];
+    private readonly IPlaceEffects _effects;
+    private readonly PlaceTimes _times;
+    private readonly NodeRoster _roster;
+    private readonly LeavePermission _leaving;
+    private readonly NodeRelease _release;
+    private readonly SpareAssignment _spares;
+    private bool _isNew;
+    private long _lookAt;
+    private long? _readySince;
+
+    /// <summary>Begins without knowledge of any node.</summary>
+    /// <param name="effects">What it does.</param>
+    /// <param name="nodesPerShard">So many nodes make a shard.</param>
+    /// <param name="replaceAfterMs">So long a node is away before another one gets its place.</param>
+    /// <param name="turn">This sentinel's place among the voters, from 0.</param>
+    public ShardPlaces(IPlaceEffects effects, int nodesPerShard, long replaceAfterMs, int turn)
+    {
+        _effects = effects;
+        _times = new PlaceTimes(replaceAfterMs, turn);
+        _roster = new NodeRoster(nodesPerShard);
+        _leaving = new LeavePermission(_roster, _times, effects);
+        _release = new NodeRelease(_roster, _times, effects);
+        _spares = new SpareAssignment(_roster, _leaving, _release, _times, effects);
+    }
+
+    /// <summary>Whether a shard is over: it has been in the slot map, has no slots any more, and its master was forgotten. A node that comes back from there loses its place.</summary>
+    public static bool IsOver(string shardName, ClusterView view) =>
+        view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
+
+    /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
+    public bool IsEmptied(string shardName, long now) => _leaving.IsEmptied(shardName, now);
+
+    /// <summary>Whether a shard has its master, and a majority of nodes that stay and have lost no write.</summary>
+    public bool CanServe(Shard shard, long now) => _roster.CanServe(shard, now);
+
+    /// <summary>A data node says who it is, every second.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="shardName">The shard that it belongs to; empty: it has no place.</param>
+    /// <param name="now">The time.</param>
+    public void Hear(ShardNode node, string shardName, long now)
+    {
+        _roster.Hear(node, shardName, now);
+        if (shardName.Length > 0)
+            _spares.Reserve(shardName);
+    }
+
+    /// <summary>A data node reports its standing in its shard's quorum.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="isWhole">Whether it has every write that it ever confirmed.</param>
+    /// <param name="members">Who counted when it last heard from a master; empty: it never did. This stands in until the shard's master reports.</param>
+    public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearStanding(node, isWhole, members);
+
+    /// <summary>A node that has not heard from a master since it lost its data names the members of its configuration. They may be out of date, so they only keep spares from other shards.</summary>
+    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
+
+    /// <summary>A master says who counts in its quorum, and is told who is to.</summary>
+    public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
+    {
+        if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
+            return;
+        _roster.HearMembers(shard.Name, members);
+        var alive = shard.Nodes.Where(one => !one.IsDown).Select(one => one.ToString()).ToList();
+        var gone = new HashSet<string>(StringComparer.Ordinal);
+        var isRelieved = _leaving.IsRelieved(shard.Name, now);
+        foreach (var member in members)
+        {
+            if (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now)))
+                gone.Add(member);
+            else if (alive.Contains(member))
+                _awaySince.Remove((shard.Name, member));
+            else if (!_awaySince.TryAdd((shard.Name, member), now) && now - _awaySince[(shard.Name, member)] >= _times.ReplaceAfterMs)
+                gone.Add(member);
+        }
+
+        // A leaving node that was just taken out of the quorum must not replace the next one.
+        if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
+            _effects.Count(master, shard.Name, next);
+    }
+
+    /// <summary>A node was told to stop, and asks whether it may. Before its turn a sentinel says "stay", which also tells the node that a sentinel is there.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="shardName">Its shard.</param>
+    /// <param name="waitedMs">Since when it asks.</param>
+    /// <param name="view">What is known of the cluster.</param>
+    /// <param name="now">The time.</param>
+    /// <returns>Null if this sentinel does not know enough. It gives no answer then, and the node acts as if it were not there.</returns>
+    public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
+    {
+        _times.Start(now);
+        return _leaving.Decide(node, shardName, waitedMs, view, _isNew, now);
+    }
+
+    /// <summary>Does what is due.</summary>
+    /// <param name="view">What is known of the cluster.</param>
+    /// <param name="isNew">There has never been a slot map.</param>
+    /// <param name="now">The time.</param>
+    public void Look(ClusterView view, bool isNew, long now)
+    {
+        _times.Start(now);
+        _isNew = isNew;
+        if (now < _lookAt)
+            return;
+        _lookAt = now + LookEveryMs;
+        foreach (var node in _roster.ForgetSilent(now))
+        {
+            _release.Forget(node);
+            _effects.Forget(node);
+        }
+
+        if (view.Map is null)
+            BeginCluster(view, isNew, now);
+        if (view.Map is null && !isNew)
+            return;
+        _release.Look(view, now);
+        _spares.Look(view, now);
+    }
+
+    /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now)
+    {
+        foreach (var shard in view.Shards)
+        {
+            if (IsEmptied(shard.Name, now))
+                yield return $"{shard.Name} gives its slots away, because its nodes are told to stop";
+            else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
+                yield return $"{shard.Name} lacks a node: one that is left over gets its place {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
+        }
+
+        var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
+        if (waiting.Count == 0)
+            yield break;
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is" : "are")} left over; {_roster.NodesPerShard} make a shard";
+        if (_spares.FindUnknown(view, now) is { } unknown)
+            yield return $"nodes that are left over may be members of {unknown}, and get no other place until one of its nodes is back or it is removed";
+    }
+
+    /// <summary>The first slot map names the shards that there are when their masters are known.</summary>
+    private void BeginCluster(ClusterView view, bool isNew, long now)
+    {
+        var isReady = isNew && view.Shards.Count > 0
+            && view.Shards.All(shard => !shard.Master.IsDown && _roster.GoesOn(shard, now) && (_roster.Counting.ContainsKey(shard.Name) || IsHalfThere(shard)));
+        _readySince = isReady ? _readySince ?? now : null;
+        if (now - _readySince >= PlaceTimes.GatherMs + _times.TurnMs)
+            _effects.Found([.. view.Shards.Select(shard => shard.Name)]);
+    }
+
+    /// <summary>Who counts in it is not known, or nobody does. Of those that were to found it, some may have got another place.</summary>
+    private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
+}
