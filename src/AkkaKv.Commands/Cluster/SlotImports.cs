@@ -9,6 +9,11 @@ internal sealed class SlotImports(CommandEngine engine)
     /// <summary>The last import that did not fit, and the limit at that time.</summary>
     private (SlotImport Import, long MaxMemory)? _tooLarge;
 
+    private long _lastIdOfFormerRole;
+
+    /// <summary>The node has become a master or a replica.</summary>
+    public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
+
     /// <summary>A connection begins to send the keys of a move. Returns why it cannot yet, or null.</summary>
     public string? Begin(ClientSession session, string moveId)
     {
@@ -16,6 +21,12 @@ internal sealed class SlotImports(CommandEngine engine)
         if (cluster.View.Map?.Moves.FirstOrDefault(move => move.Id == moveId && move.To == cluster.ShardName) is not { } move)
         {
             return "TRYAGAIN This node has not heard yet that slots come to it";
+        }
+
+        // The source may have given this connection up and delivered the keys on another, of which a change of role leaves no record. A new start would remove them.
+        if (session.Id <= _lastIdOfFormerRole)
+        {
+            return "ERR This node has changed its role since the connection was made";
         }
 
         // Sources of earlier releases start over after an error, and each attempt would fill the memory again.

@@ -175,6 +175,7 @@ public sealed class SlotOwnership
     /// <summary>The node has become a master or a replica.</summary>
     internal void RoleChanged()
     {
+        Imports.RoleChanged();
         _engine.ForeignKeys.LookAgain();
         if (!_engine.Replication.IsReplica || _engine.Cluster is not { View.Map: { } map } cluster)
         {

@@ -15,6 +15,9 @@ public sealed class SessionRegistry
     /// <summary>What all of them take in memory besides the buffers of their connections.</summary>
     internal long Bytes => (_sessions.Count * SessionMemory.SessionBytes) + _stateBytes;
 
+    /// <summary>The id that the newest connection was given.</summary>
+    internal long LastId => _lastId;
+
     /// <summary>How many of them are clients.</summary>
     public int ClientCount => _sessions.Values.Count(session => session.Kind == SessionKind.Normal);
 

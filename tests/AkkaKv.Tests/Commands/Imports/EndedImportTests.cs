@@ -39,6 +39,21 @@ public sealed class EndedImportTests
     }
 
     [Fact]
+    public void A_late_start_does_not_remove_the_keys_that_came_before_a_change_of_role()
+    {
+        TestClient late = _target.Connect();
+        Bring("m1");
+        _target.Follow();
+        _target.Promote();
+
+        Assert.Equal("(error) ERR This node has changed its role since the connection was made", late.Line("CLUSTER IMPORTSLOTS START m1"));
+        _target.Settle();
+        _target.Learn(Completed);
+
+        Assert.Equal("\"5\"", _target.Line("GET hello"));
+    }
+
+    [Fact]
     public void A_transaction_that_the_end_interrupts_has_no_effect()
     {
         TestClient late = _target.StartImport();
