@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
@@ -129,8 +130,21 @@ internal sealed class RouterCore
         ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];
 
-    /// <summary>Runs on the accepting thread.</summary>
+    /// <summary>Runs on the accepting thread, which any exception but that of a lost connection would end.</summary>
     private void Accept(ConnectedSocket socket)
+    {
+        try
+        {
+            Admit(socket);
+        }
+        catch (Exception defect) when (defect is not (SocketException or ObjectDisposedException))
+        {
+            _log.Error(defect, "A defect inside the server, at a new client; the router goes on");
+            socket.Dispose();
+        }
+    }
+
+    private void Admit(ConnectedSocket socket)
     {
         if (_context.Clients.Count >= _settings.MaxClients)
         {

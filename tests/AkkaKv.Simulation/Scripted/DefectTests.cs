@@ -22,19 +22,21 @@ public sealed class DefectTests(ITestOutputHelper output) : ScriptedTest(output)
         Await("the link", () => Info(replica, "replication", "master_link_status") == "up", timeoutMs: 3_000);
     }
 
-    [Fact]
-    public void A_node_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client()
+    [Theory]
+    [InlineData(Topology.DataPort)]
+    [InlineData(Topology.RouterPort)]
+    public void A_process_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client(int port)
     {
         Start(new ClusterOptions());
-        var master = Master;
-        var earlier = Connect(master);
+        var host = port == Topology.DataPort ? Master : Router;
+        var earlier = Connect(host);
         Assert.Equal("PONG", Ask(earlier, "PING"));
-        BreakOneSocket(master, end => end.Port == Topology.DataPort);
-        Connect(master).Call(["PING"], 1_000, Assert.Null);
-        AwaitLog(master, Defect);
+        BreakOneSocket(host, end => end.Port == port);
+        Connect(host).Call(["PING"], 1_000, Assert.Null);
+        AwaitLog(host, Defect);
 
         Assert.Equal("PONG", Ask(earlier, "PING"));
-        Assert.Equal("PONG", Ask(master, "PING"));
+        Assert.Equal("PONG", Ask(host, "PING"));
     }
 
     private static void BreakOneSocket(Host host, Func<TcpEnd, bool> isChosen)
