@@ -81,7 +81,10 @@ internal sealed class MoveWatch
 
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
         _active.RemoveAll(move => move.Source == source && !byId.Exists(listed => listed.Id == move.Id));
-        foreach (var (id, report) in byId)
+
+        // A fault that follows one report may end the source, which then forgets the others.
+        var process = source.Process;
+        foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {
             if (_seen.Add(id))
                 _active.Add(new WatchedMove(id, source, ListedNode.ReadRanges(Field(report, "slot_ranges").Text.Split(' '))));
