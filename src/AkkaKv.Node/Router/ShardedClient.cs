@@ -50,8 +50,8 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             _session.Tick(Now);
             if (_session.IsHomeless)
                 CloseWhenSent();
-            foreach (var upstream in _upstreams)
-                upstream?.Seeker.Seek();
+            for (var shard = 0; shard < _upstreams.Count; shard++)
+                _upstreams[shard]?.Seeker.Seek();
             ResumeClient();
             return IsWaiting;
         }
@@ -156,7 +156,12 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
             bytes.Clear();
     }
 
-    void IShardEffects.ConnectUpstream(int shard) => UpstreamOf(shard).Seeker.Want();
+    /// <summary>Nobody would close a connection that is made after the client has gone.</summary>
+    void IShardEffects.ConnectUpstream(int shard)
+    {
+        if (!IsClosed)
+            UpstreamOf(shard).Seeker.Want();
+    }
 
     void IShardEffects.DisconnectUpstream(int shard) => UpstreamOf(shard).Connection?.Close();
 
@@ -222,11 +227,14 @@ internal sealed class ShardedClient : TcpConnection, IRoutedClient, IShardEffect
         /// <summary>Nothing more is read from the master until the client has caught up.</summary>
         public bool IsPaused { get; set; }
 
+        /// <summary>The session does not hear of this loss: it would go on to the requests that wait behind the lost ones.</summary>
         public void End()
         {
             Seeker.End();
             LeaveShared();
-            Connection?.Close();
+            var connection = Connection;
+            Connection = null;
+            connection?.Close();
         }
 
         public bool TryShare(SharedConnections connections, SharedIdentity identity, long clientId)

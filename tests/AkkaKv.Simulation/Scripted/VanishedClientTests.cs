@@ -1,0 +1,28 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A client that goes away in the middle of a pipeline leaves nothing behind at the router of several shards.</summary>
+public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void Requests_that_wait_behind_an_unanswered_one_are_not_executed()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, DownAfterMs = 10_000 });
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "SET", "hello", "in the first shard"));
+        Pause(Node(1));
+
+        // PUBLISH waits for the replies before it.
+        string[][] pipeline = [["EVAL", "return redis.call('DEL', KEYS[1])", "1", "hello"], ["PUBLISH", "news", "deleted"], ["SET", "key", "in the second shard"]];
+        client.Send(pipeline, 10_000, (replies, _) => Assert.All(replies, Assert.Null));
+        World.Run(100);
+        client.Close();
+        World.Run(100);
+        Resume(Node(1));
+        World.Run(2_000);
+
+        Assert.Equal("0", Ask(Router, "EXISTS", "key"));
+    }
+}
