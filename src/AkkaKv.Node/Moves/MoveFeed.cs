@@ -28,6 +28,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private SlotStream? _stream;
     private long _sentCommands;
     private long _streamed;
+    private long _streamedBytes;
     private long _dumped;
 
     /// <summary>Commands up to the last one of the copy. Each of these may bring hundreds of keys or elements.</summary>
@@ -52,7 +53,8 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
     /// <summary>Whether more was written to the slots than can be kept while they are copied.</summary>
-    public bool IsOverrun => _stream!.Output.Length > StreamBytesMax(host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
+    /// <remarks>Writes that wait in the connection count, too. They are behind the copy there, which does not count, because one value may exceed the bound.</remarks>
+    public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
     /// <summary>Whether the new master can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
@@ -144,6 +146,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var stream = _stream!;
         _sentCommands += stream.CommandCount - _streamed;
         _streamed = stream.CommandCount;
+        _streamedBytes += stream.Output.Length;
         link.Send(stream.Output);
         return true;
     }

@@ -30,5 +30,21 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         Assert.Equal("connecting", Field(Call(second, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
     }
 
+    [Fact]
+    public void A_move_fails_when_too_many_writes_wait_for_a_slow_target()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, MaxMemoryBytes = 256 << 20 });
+        var (source, target, value) = (Node(1), Node(4), new string('v', 1 << 20));
+        AwaitReply("OK", source, "SET", "hello", "1");
+        World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+        Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
+
+        for (var megabytes = 0; megabytes < 72; megabytes++)
+            Assert.Equal("OK", Ask(source, "SET", "hello", value));
+
+        Assert.Contains("more was written", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message"));
+    }
+
     private static string Field(RespValue pairs, string name) => pairs.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
 }
