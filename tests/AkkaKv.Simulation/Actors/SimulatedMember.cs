@@ -26,6 +26,9 @@ internal sealed class SimulatedMember : IMembership
         _remoting = new SimulatedRemoting(cluster, this);
     }
 
+    /// <summary>Another member is removed from this one's view.</summary>
+    public event Action<SimulatedMember>? Removing;
+
     public ExtendedActorSystem System { get; }
 
     public Life Life { get; }
@@ -81,6 +84,7 @@ internal sealed class SimulatedMember : IMembership
 
     public void Remove(SimulatedMember other)
     {
+        Removing?.Invoke(other);
         _known.RemoveAll(known => known.Member == other);
         Publish(other.Self with { Status = ClusterMemberStatus.Removed });
     }

@@ -18,6 +18,10 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     private readonly Dictionary<(Address, string, SimulatedMember?), RemoteRef> _remotes = [];
     private readonly Queue<Action> _inbox = new();
 
+    /// <summary>For each running system, the bytes that were sent to it and are neither delivered nor lost.</summary>
+    public IEnumerable<(string Host, long Bytes)> Backlogs =>
+        _associations.Values.Where(association => association.Target.IsAlive).Select(association => (association.Target.Host, association.BacklogBytes));
+
     /// <summary>An actor of this system, by its path below <c>/user</c>.</summary>
     public ICanTell Local(string path) => _locals.TryGetValue(path, out var selection) ? selection : _locals[path] = self.System.ActorSelection("/user/" + path);
 
@@ -36,13 +40,13 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         if (!self.IsAlive)
             return;
         cluster.Observe(self, message);
-        var unpack = Pack(message);
+        var (length, unpack) = Pack(message);
         if ((only ?? cluster.At(host)) is not { IsAlive: true } target)
             return;
         if (!_associations.TryGetValue(host, out var association) || association.Target != target)
             _associations[host] = association = new Association(cluster.Fabric, self, target);
         var senderPath = PathOf(sender);
-        association.Send(() => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
+        association.Send(length, () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
 
     /// <summary>The inbox keeps the order of messages, which a process that was paused would not.</summary>
@@ -52,18 +56,18 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         self.Life.Deliver(() => _inbox.Dequeue()());
     }
 
-    private Func<SimulatedMember, object> Pack(object message)
+    private (int Length, Func<SimulatedMember, object> Unpack) Pack(object message)
     {
         switch (message)
         {
             case Identify:
-                return _ => message;
+                return (0, _ => message);
             case ActorIdentity identity:
-                return target => new ActorIdentity(identity.MessageId, PathOf(identity.Subject) is { } path ? target.Remoting.Remote(self.SelfAddress, path, self) : null);
+                return (0, target => new ActorIdentity(identity.MessageId, PathOf(identity.Subject) is { } path ? target.Remoting.Remote(self.SelfAddress, path, self) : null));
             default:
                 var serializer = self.System.Serialization.FindSerializerFor(message);
                 var (bytes, manifest) = (serializer.ToBinary(message), Serialization.ManifestFor(serializer, message));
-                return target => target.System.Serialization.Deserialize(bytes, serializer.Identifier, manifest);
+                return (bytes.Length, target => target.System.Serialization.Deserialize(bytes, serializer.Identifier, manifest));
         }
     }
 
@@ -79,16 +83,19 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>The messages on their way to one other actor system.</summary>
     private sealed class Association(Fabric fabric, SimulatedMember source, SimulatedMember target)
     {
-        private readonly Queue<(Action Deliver, long ArrivesUs)> _messages = new();
+        private readonly Queue<(int Length, Action Deliver, long ArrivesUs)> _messages = new();
         private long _lastArrivalUs;
         private bool _isTransmitting;
 
         public SimulatedMember Target => target;
 
-        public void Send(Action deliver)
+        public long BacklogBytes { get; private set; }
+
+        public void Send(int length, Action deliver)
         {
+            BacklogBytes += length;
             _lastArrivalUs = Math.Max(_lastArrivalUs, fabric.Queue.NowUs + fabric.DrawDelayUs());
-            _messages.Enqueue((deliver, _lastArrivalUs));
+            _messages.Enqueue((length, deliver, _lastArrivalUs));
             if (!_isTransmitting)
                 PlanTransmission();
         }
@@ -115,9 +122,18 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
                 // The connection was given up at each timeout, with what it held.
                 _messages.Dequeue();
                 if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
-                    target.Remoting.Receive(next.Deliver);
+                    HandOver(next.Length, next.Deliver);
+                else
+                    BacklogBytes -= next.Length;
             }
             PlanTransmission();
         }
+
+        /// <summary>What a paused process has not read would wait at the sender, so it still counts.</summary>
+        private void HandOver(int length, Action deliver) => target.Remoting.Receive(() =>
+        {
+            BacklogBytes -= length;
+            deliver();
+        });
     }
 }

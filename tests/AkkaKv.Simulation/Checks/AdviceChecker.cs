@@ -1,10 +1,15 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>When a shard waits for an operator to accept a loss, some log names the command. The sentinel that takes it first logs which node will lead.</summary>
-internal sealed class AdviceChecker
+/// <summary>
+/// When a shard waits for an operator to accept a loss, some log names the command, and the master's account of its members does not contradict itself.
+/// The sentinel that takes the command first logs which node will lead.
+/// </summary>
+internal sealed partial class AdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
 
@@ -16,6 +21,7 @@ internal sealed class AdviceChecker
     {
         _world = world;
         world.Logged += OnLogged;
+        world.Monitoring.Heard += (host, info) => CheckCount(host, info["quorum_problem"]);
     }
 
     /// <summary>To be called after each round of faults, when the cluster has had its time to come back by itself.</summary>
@@ -34,6 +40,16 @@ internal sealed class AdviceChecker
         else if (line.StartsWith("A user accepts that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
             _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
     }
+
+    /// <summary>A master knows that a member may have lost writes only because that member is there and says so. Counting it as absent sends the operator looking for a node that runs.</summary>
+    private void CheckCount(Host master, string problem)
+    {
+        if (Account().Match(problem) is { Success: true, Groups: var account } && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
+            _world.Fail("advice", $"{master} names more members than it counts as connected: {problem}");
+    }
+
+    [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes are connected, but (?<named>.+) may have lost writes")]
+    private static partial Regex Account();
 
     private bool WaitsForOperator(Host node)
     {

@@ -35,6 +35,7 @@ internal sealed partial class StandingChecker
         var checker = new StandingChecker(world, budget);
         world.Starting += checker.OnStarting;
         world.Damaged += host => checker._byAddress[host.Address].DamagedInBoot = host.Disk.BootId;
+        world.RolledBack += host => checker._byAddress[host.Address].Confirmed = 0;
         world.Logged += checker.OnLogged;
         world.Fabric.Sent += checker.OnSent;
     }

@@ -77,6 +77,15 @@ internal sealed record ClusterOptions
     /// <summary>The links between masters and replicas are a bottleneck of their own.</summary>
     public bool HasCongestedReplication { get; init; }
 
+    /// <inheritdoc cref="Failures.BulkPublisher"/>
+    public bool HasBulkPublisher { get; init; }
+
+    /// <inheritdoc cref="Moves.BulkWriter"/>
+    public bool HasBulkWriter { get; init; }
+
+    /// <inheritdoc cref="Operators.CarelessRollback"/>
+    public bool HasCarelessRollback { get; init; }
+
     public WorkloadOptions Workload { get; init; } = new();
 
     public bool HasShards => Layout != Layout.OneMaster;
@@ -96,6 +105,7 @@ internal sealed record ClusterOptions
         HasPassword ? "password" : "no-password",
         .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
         .. HasExporter ? (string[])["exporter"] : [],
+        .. HasCarelessRollback ? (string[])["careless-rollback"] : [],
         .. DataTuning.Contains($"{ReplyTimeoutPath}=1s") ? (string[])["short-reply-timeout"] : [],
         .. Workload.Features,
     ];
@@ -118,7 +128,7 @@ internal sealed record ClusterOptions
         var hasQuorum = layout == Layout.FoundShards || random.Chance(0.85);
         var workload = WorkloadOptions.Draw(random.Fork());
         var isCache = workload.Kinds.Contains(WorkloadKind.Cache) && random.Chance(0.8);
-        return new ClusterOptions
+        var options = new ClusterOptions
         {
             Layout = layout,
             HasQuorum = hasQuorum,
@@ -145,12 +155,27 @@ internal sealed record ClusterOptions
             HasCongestedReplication = hasQuorum && random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
+        return DrawRareEvents(options, random);
     }
 
     public override string ToString() =>
         $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}\n"
         + $"{string.Join(' ', DataSettings.Concat(SentinelSettings))}\n"
         + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, {Weather}\n{Workload}";
+
+    /// <summary>Bulk writes are affordable only without an append-only file, and their pace is the network's only if a quorum holds the replies.</summary>
+    private static ClusterOptions DrawRareEvents(ClusterOptions options, SimulationRandom random)
+    {
+        var hasBulkWriter = random.Chance(0.6)
+            && options is { Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0, Weather.WindowBytes: >= 256 * 1024 };
+        return options with
+        {
+            HasBulkWriter = hasBulkWriter,
+            MaxMemoryBytes = hasBulkWriter ? 256 << 20 : options.MaxMemoryBytes,
+            HasBulkPublisher = random.Chance(0.025) && options.HasShards,
+            HasCarelessRollback = random.Chance(0.05) && options is { Layout: not Layout.FoundShards, HasQuorum: true, AppendFsync: not null },
+        };
+    }
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

@@ -45,6 +45,8 @@ internal sealed class ClusterRun
         SentinelFileChecker.Watch(world);
         StandingChecker.Watch(world, _faults.Budget);
         WriterChecker.Watch(world);
+        PublishBacklogChecker.Watch(world);
+        MoveMemoryChecker.Watch(world);
     }
 
     /// <summary>Runs the world of a seed.</summary>
@@ -105,6 +107,12 @@ internal sealed class ClusterRun
 
         for (var rounds = _harmless is null ? _world.Random.Pick(1, 2, 2, 3) : 1; rounds > 0; rounds--)
             PlayRound(restores: rounds == 1 && _world.Options.HasRestore);
+        if (_world.Options.HasCarelessRollback)
+        {
+            CarelessRollback.Check(_calmScene);
+            Recover();
+        }
+
         if (_lasting is not null)
         {
             _lasting.Check(_calmScene);

@@ -51,6 +51,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>A fault has changed data in a file that a node will load at its next start.</summary>
     public event Action<Host>? Damaged;
 
+    /// <summary>A stopped node's disk has gone back to an older copy, and the node cannot know that.</summary>
+    public event Action<Host>? RolledBack;
+
     /// <summary>A process is about to start.</summary>
     public event Action<Host>? Starting;
 
@@ -138,6 +141,8 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     public void OnDamaged(Host host) => Damaged?.Invoke(host);
+
+    public void OnRolledBack(Host host) => RolledBack?.Invoke(host);
 
     public void OnStarting(Host host) => Starting?.Invoke(host);
 

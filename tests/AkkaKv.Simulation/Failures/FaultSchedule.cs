@@ -45,7 +45,7 @@ internal sealed class FaultSchedule
     public static IEnumerable<Fault> Known =>
     [
         .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All,
-        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectory.All,
+        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectory.All, .. BulkPublisher.All,
     ];
 
     public LossBudget Budget { get; }

@@ -12,12 +12,15 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MetadataChecker
 {
+    /// <summary>Its keys are written before the first fault, and never removed.</summary>
+    public const string KeyPrefix = "idle:";
+
     /// <summary>Idle times are whole seconds, and the dates of two hosts differ.</summary>
     private const long IdleToleranceSeconds = 2;
 
     private const long TimeoutMs = 2_000;
 
-    private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(number => $"idle:{number}")];
+    private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(number => $"{KeyPrefix}{number}")];
 
     private readonly ClusterWorld _world;
     private readonly Dictionary<WatchedMove, Before> _before = [];

@@ -26,6 +26,9 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
 
     public long KeysSent { get; set; }
 
+    /// <summary>What the source holds for the target and has not sent.</summary>
+    public long BytesLeft { get; set; }
+
     /// <summary>The true time at which the question was sent that all this answers.</summary>
     public long AskedAtMs { get; set; }
 

@@ -12,6 +12,7 @@ internal static class ShardActions
         .. MoveOrders.All,
         .. MoveFaults.All,
         .. MoveObstacles.All,
+        .. BulkWriter.All,
         new("drain", Drain) { Fits = options => options.HasShards },
         new("grow", (scene, _) => Grow(scene)) { Fits = options => options.HasShards, ChanceMin = 0.3 },
         new("shrink", Shrink) { Fits = options => options.Layout == Layout.FoundShards, ChanceMin = 0.4 },

@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Moves;
+
+/// <summary>What the manual promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.</summary>
+internal sealed class MoveMemoryChecker(ClusterWorld world)
+{
+    /// <summary>The reported bytes include a piece of the copy, with values of up to 10 MB, and the writes since the source last looked.</summary>
+    private const long ToleranceBytes = 40 << 20;
+
+    /// <summary>The connections on which a node has been told that its peer is full and evicts nothing.</summary>
+    private readonly HashSet<TcpEnd> _toFullNodes = [];
+
+    public static void Watch(ClusterWorld world)
+    {
+        if (!world.Options.HasShards)
+            return;
+        var checker = new MoveMemoryChecker(world);
+        world.Moves.Reported += checker.CheckBuffer;
+        world.Fabric.Sent += checker.OnSent;
+    }
+
+    private static bool IsFull(NodeInfo info)
+    {
+        long Number(string field) => long.Parse(info[field], CultureInfo.InvariantCulture);
+        return info["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
+    }
+
+    /// <summary>Faults set <c>maxmemory</c> only to a few megabytes, where the bound is at its floor.</summary>
+    private void CheckBuffer(WatchedMove move)
+    {
+        var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
+        var bytesMax = Math.Clamp(memoryBytes / 4, 64L << 20, 2L << 30);
+        if (move.BytesLeft > bytesMax + ToleranceBytes)
+            world.Fail("bounds", $"{move} keeps {move.BytesLeft} bytes for its target, but may keep {bytesMax}");
+    }
+
+    /// <summary>Only keys that have existed all along count: the slots may have been empty, and so have fitted, when the source checked.</summary>
+    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    {
+        if (end.Port == Topology.DataPort)
+        {
+            // A reply that was sent in parts is missed.
+            if (bytes.IndexOf("# Memory\r\n"u8) is >= 0 and var start && bytes[start..].IndexOf("# Keyspace\r\n"u8) is >= 0 and var length
+                && IsFull(new NodeInfo(Encoding.ASCII.GetString(bytes.Slice(start, length)), world.Queue.NowMs)))
+            {
+                _toFullNodes.Add(end.Peer);
+            }
+        }
+        else if (_toFullNodes.Contains(end) && bytes.IndexOf(Encoding.ASCII.GetBytes($"\r\n{MetadataChecker.KeyPrefix}")) >= 0)
+        {
+            world.Fail("moves", $"{end.Host} copies keys to {end.Peer.Host}, which has told it that it is full");
+        }
+    }
+}
