@@ -55,7 +55,9 @@ internal sealed partial class AdviceChecker
     {
         if (_world.Monitoring.InfoOf(node)?.Quorum is not { Epoch: > 0 } quorum)
             return false;
-        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf).Where(info => info?.Quorum is not null).ToList();
+
+        // A member that cannot load its files needs a repair first, and its own log says which.
+        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf).Where(info => info?.Quorum is { IsLoading: false }).ToList();
         return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork) && members.Count(info => info!.Quorum!.IsWhole) < quorum.Majority;
     }
 }
