@@ -153,6 +153,9 @@ public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinel
 /// <param name="Standing">What the sentinels read: in which epoch the node's data stand, whether they are all that it ever confirmed, and who counts.</param>
 public sealed record QuorumFacts(string Standing)
 {
+    /// <summary>The name under which the sentinels watch the shard.</summary>
+    public string ShardName { get; init; } = "";
+
     /// <summary>How many data nodes count.</summary>
     public int Members { get; init; }
 

@@ -23,6 +23,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     private readonly LeadershipWatch _watch = new();
     private readonly QuorumSettings _settings;
+    private readonly string _shardName;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
     private readonly StandingText _text;
@@ -51,7 +52,8 @@ internal sealed class ShardQuorum : IReplyQuorum
         (_settings, _history, _fence, _host, _machine, _log) = (settings.Replication.Quorum, history, fence, host, machine, log);
         _keepsMembers = settings.FoundShards is not null;
         _file = new QuorumFile(machine.Disk, settings.StateDirectory);
-        _text = new StandingText(settings.Replication.MasterName, _file.FilePath);
+        _shardName = settings.Replication.MasterName;
+        _text = new StandingText(_shardName, _file.FilePath);
         _declared = new DeclaredMembers(_settings);
         _replacement = new ReplacementWatch(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
@@ -106,6 +108,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>For INFO; null: there is no quorum.</summary>
     public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())
     {
+        ShardName = _shardName,
         Members = report.Members.Count,
         Present = _leadership?.CountPresent(),
         IsServing = IsBlocked ? false : _leadership?.IsServing,

@@ -10,9 +10,10 @@ namespace AkkaKv.Node.Saving;
 /// <param name="machine">The node's machine.</param>
 /// <param name="files">The node's files.</param>
 /// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
+/// <param name="shard">Tells what is known of the shard now, on any thread.</param>
 /// <param name="others">Asks the other members.</param>
 /// <param name="log">Where to say what happens.</param>
-internal sealed class DamagedFiles(Machine machine, DataFiles files, QuorumReport? quorum, MemberInfo others, ILog log)
+internal sealed class DamagedFiles(Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShard> shard, MemberInfo others, ILog log)
 {
     private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that increment at the named offset.";
 
@@ -29,7 +30,7 @@ internal sealed class DamagedFiles(Machine machine, DataFiles files, QuorumRepor
         }
 
         log.Warning("{0}. Asking the other data nodes whether the shard has a complete copy.", damage);
-        new ShardCopySearch(machine, quorum, others, OnSearched, cancellation).Ask();
+        new ShardCopySearch(machine, quorum, shard, others, OnSearched, cancellation).Ask();
 
         void OnSearched(bool isCopyComplete)
         {

@@ -1,4 +1,12 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.Node.Saving;
+
+/// <summary>What a starting node knows of its shard besides the members, which may be out of date.</summary>
+/// <param name="ClusterId">What it says about its cluster.</param>
+/// <param name="Name">The shard's name.</param>
+/// <param name="Master">The node that it is to follow, as <c>host:port</c>; null: none.</param>
+internal sealed record OwnShard(string ClusterId, string Name, string? Master);
 
 /// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>
 internal static class ShardCopy
@@ -25,5 +33,12 @@ internal static class ShardCopy
         }
 
         return whole > memberCount / 2;
+    }
+
+    /// <summary>True if the answer is that of the shard's master, and it serves. The shard may have replaced this node and all members that it knew.</summary>
+    public static bool IsServedBy(OwnShard shard, string answer)
+    {
+        var lines = answer.Split("\r\n");
+        return ClusterIds.IsId(shard.ClusterId) && lines.Contains($"cluster_id:{shard.ClusterId}") && lines.Contains($"quorum_shard:{shard.Name}") && lines.Contains("quorum_serving:1");
     }
 }

@@ -3,13 +3,14 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Asks the other members of a quorum, in rounds, until their answers prove a complete <see cref="ShardCopy"/> or the time is over.</summary>
+/// <summary>Asks the other members of a quorum and the present master, in rounds, until their answers prove a complete <see cref="ShardCopy"/> or the time is over.</summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="own">The node's name and the members.</param>
+/// <param name="shard">Tells what is known of the shard now, on any thread.</param>
 /// <param name="others">Asks one member.</param>
 /// <param name="done">Called once, on any thread, with whether there is such a copy.</param>
 /// <param name="cancellation">Ends the search before its next round.</param>
-internal sealed class ShardCopySearch(Machine machine, QuorumReport own, MemberInfo others, Action<bool> done, CancellationToken cancellation)
+internal sealed class ShardCopySearch(Machine machine, QuorumReport own, Func<OwnShard> shard, MemberInfo others, Action<bool> done, CancellationToken cancellation)
 {
     /// <summary>The other nodes may be starting at the same time.</summary>
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(10);
@@ -28,24 +29,26 @@ internal sealed class ShardCopySearch(Machine machine, QuorumReport own, MemberI
         }
 
         var members = own.Members.Where(member => member != own.Name).ToList();
-        var answers = new string[members.Count];
-        var missing = members.Count;
+        var known = shard();
+        List<string> asked = known.Master is { } master && !members.Contains(master) ? [.. members, master] : members;
+        var answers = new string[asked.Count];
+        var missing = asked.Count;
         if (missing == 0)
-            Judge(answers);
-        foreach (var (index, member) in members.Index())
+            Judge(known, answers, members.Count);
+        foreach (var (index, member) in asked.Index())
         {
             others.Ask(member, answer =>
             {
                 answers[index] = answer;
                 if (Interlocked.Decrement(ref missing) == 0)
-                    Judge(answers);
+                    Judge(known, answers, members.Count);
             });
         }
     }
 
-    private void Judge(string[] answers)
+    private void Judge(OwnShard known, string[] answers, int fromMembers)
     {
-        var isComplete = ShardCopy.IsComplete(own.Name, own.Members.Count, answers);
+        var isComplete = ShardCopy.IsComplete(own.Name, own.Members.Count, answers.Take(fromMembers)) || answers.Any(answer => ShardCopy.IsServedBy(known, answer));
         if (isComplete || machine.Clock.Since(_startedAt) >= WaitTimeMax)
             done(isComplete);
         else

@@ -7,6 +7,7 @@ using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
@@ -55,7 +56,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = _clock.Nanoseconds;
         var load = _load;
-        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, new MemberInfo(context.Machine, replication.Credentials, replication.OutgoingTls), _log);
+        var others = new MemberInfo(context.Machine, replication.Credentials, replication.OutgoingTls);
+        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, DescribeShard, others, _log);
         context.Machine.Workers.RunLong("loader", () =>
         {
             var error = LoadUnlessAbandoned(load);
@@ -108,6 +110,10 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
 
     /// <summary>The node is to stop: nobody wants the data any more. <see cref="Facts"/> says when the files are let go of.</summary>
     public void Abandon() => _abandoned.Cancel();
+
+    /// <summary>Reads two references to values that never change, so any thread may call it.</summary>
+    private OwnShard DescribeShard() =>
+        new(replication.ClusterId, settings.Replication.MasterName, replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
 
     private string? LoadUnlessAbandoned(IDataLoad load)
     {

@@ -44,6 +44,24 @@ public sealed class DamagedMemberTests(ITestOutputHelper output) : ScriptedTest(
         Assert.NotEmpty(KeptFiles(replica));
     }
 
+    [Fact]
+    public void A_damaged_member_starts_although_its_shard_has_replaced_it()
+    {
+        Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=5s"] });
+        var master = MasterOf("shard1");
+        var replica = World.DataHosts.First(node => node != master);
+        var increment = WriteAndKill(replica);
+        WriteFile(replica, increment, ReadFile(replica, increment).Replace(Value, "amount=9000", StringComparison.Ordinal));
+        Node(4).IsWanted = true;
+        Node(4).Start();
+        Await("the replacement", () => !Info(master, "replication", "quorum_standing").Contains(replica.Plan.DataAddress, StringComparison.Ordinal));
+
+        Restart(replica);
+
+        AwaitLog(replica, "The damaged files are moved");
+        Assert.Equal(0, replica.FailedStarts);
+    }
+
     /// <summary>Returns the file in which the killed node has the write.</summary>
     private string WriteAndKill(Host node)
     {

@@ -27,5 +27,15 @@ public sealed class ShardCopyTests
     public void Servers_of_another_shard_or_without_a_quorum_are_no_proof() =>
         Assert.False(ShardCopy.IsComplete("a:11", 3, [Answer(isWhole: true) + "quorum_serving:1\r\n", "role:master\r\n"]));
 
+    [Theory]
+    [InlineData('a', "shard1", 1, true)]
+    [InlineData('b', "shard1", 1, false)]
+    [InlineData('a', "shard10", 1, false)]
+    [InlineData('a', "shard1", 0, false)]
+    public void A_master_that_no_longer_counts_this_node_is_proof_if_it_serves_the_same_shard(char cluster, string shard, int serving, bool expected) =>
+        Assert.Equal(
+            expected,
+            ShardCopy.IsServedBy(new OwnShard(new string('a', 32), "shard1", "d:1"), $"cluster_id:{new string(cluster, 32)}\r\nquorum_shard:{shard}\r\nquorum_serving:{serving}\r\n"));
+
     private static string Answer(bool isWhole) => $"# Replication\r\nquorum_standing:{new QuorumReport("b:1", 4, isWhole, Members)}\r\n";
 }

@@ -65,6 +65,7 @@ internal static class ReplicationInfo
     private static void WriteQuorum(InfoText text, QuorumFacts quorum)
     {
         text.Field("quorum_standing", quorum.Standing);
+        text.Field("quorum_shard", quorum.ShardName);
         if (quorum.Present is { } present)
         {
             text.Field("quorum_nodes_present", string.Create(CultureInfo.InvariantCulture, $"{present}/{quorum.Members}"));
