@@ -24,6 +24,9 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>How long a founding master that has a majority waits for the other members.</summary>
     private const long FoundingWaitMs = 3_000;
 
+    /// <summary>How long it waits for the sentinels to promote a node with more data that was only about to become a member.</summary>
+    private const long NewcomerWaitMs = 15_000;
+
     /// <summary>Sentinels that lost their state may have granted epochs that only absent members have seen; this many are skipped.</summary>
     private const long ForgottenEpochs = 1_000;
 
@@ -288,13 +291,17 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     {
         if (!IsFounding && CountVotes(needsWhole: true) >= Majority)
             return true;
-        if (_hasPast || _superiors.Any(IsMember))
+        if (_hasPast || _superiors.Any(IsAwaited))
             return false;
 
         // If no member has more, there is nothing to wait for. This also completes a founding that was interrupted after its first mark.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsFounding && votes >= Majority && _contact.ElapsedMs - _majoritySince >= FoundingWaitMs);
     }
+
+    /// <summary>The sentinels promote only nodes that a mark names as members. Unless another node has a later mark, waiting for a newcomer would never end.</summary>
+    private bool IsAwaited(string superior) =>
+        IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 
     private int CountVotes(bool needsWhole)
     {

@@ -29,7 +29,7 @@ internal static class LossPlan
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))
             return null;
-        return Reachable(monitor).OfType<WatchedReplica>()
+        return Reachable(monitor, QuorumChoice.Founders(monitor)).OfType<WatchedReplica>()
             .FirstOrDefault(replica => Covers(monitor, replica.Quorum!) && (replica.Quorum!.IsLoading || Outranks(replica, monitor.Master)));
     }
 
@@ -37,8 +37,9 @@ internal static class LossPlan
     public static List<string> Describe(MonitorState monitor)
     {
         var members = QuorumChoice.Newest(monitor)?.Members ?? [];
-        var reachable = Reachable(monitor).ToList();
-        List<string> lines = [.. members.Select(name => DescribeMember(monitor, name, reachable))];
+        var founders = QuorumChoice.Founders(monitor);
+        var reachable = Reachable(monitor, founders).ToList();
+        List<string> lines = [.. founders.Select(name => DescribeMember(monitor, name, reachable))];
         if (reachable.Count == 0)
         {
             lines.Add("Will lead: unknown, because no member of a quorum can be reached. The node with the most data leads when a majority is back.");
@@ -54,7 +55,7 @@ internal static class LossPlan
             : reachable.Count < majority ? $", once {majority} of the data nodes run (empty ones count), unless one of them has more"
             : "";
         lines.Add($"Will lead: {best.Quorum!.Name}{condition}.");
-        lines.Add(reachable.Count(instance => instance.Quorum!.IsWhole) >= majority
+        lines.Add(Reachable(monitor, members).Count(instance => instance.Quorum!.IsWhole) >= majority
             ? "May be lost: nothing, as long as these nodes stay up. A majority has everything it confirmed, so there is no loss to accept."
             : $"May be lost: every acknowledged write after epoch {epoch}, offset {offset}. Nodes whose keys are overwritten keep their old files in the directory 'kept'.");
         return lines;
@@ -88,11 +89,7 @@ internal static class LossPlan
     /// <summary>Not the same as being up: a master that is deposed, or has restarted as a replica, counts as down and answers.</summary>
     private static bool Answers(MonitorState monitor, WatchedInstance instance) => instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.Patience.LimitMs);
 
-    private static IEnumerable<WatchedInstance> Reachable(MonitorState monitor)
-    {
-        var members = QuorumChoice.Newest(monitor)?.Members ?? [];
-        return monitor.Instances
-            .Where(instance => Answers(monitor, instance) && instance.Quorum is { } report && members.Contains(report.Name))
-            .DistinctBy(instance => instance.Quorum!.Name);
-    }
+    private static IEnumerable<WatchedInstance> Reachable(MonitorState monitor, IReadOnlyList<string> members) => monitor.Instances
+        .Where(instance => Answers(monitor, instance) && instance.Quorum is { } report && members.Contains(report.Name))
+        .DistinctBy(instance => instance.Quorum!.Name);
 }

@@ -17,6 +17,9 @@ internal static class QuorumChoice
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
+    /// <summary>Who may found the shard anew: the newest members, and those that the master knows, since it waits for any of them that has more than itself.</summary>
+    public static IReadOnlyList<string> Founders(MonitorState monitor) => [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
+
     /// <summary>The node to promote; null: that cannot be known, and the text says why. It may be the configured master, which was told to follow another one, or started as a replica.</summary>
     /// <param name="monitor">The master's state here.</param>
     /// <param name="since">What was asked for before may be out of date.</param>
@@ -24,10 +27,10 @@ internal static class QuorumChoice
     public static WatchedInstance? Choose(MonitorState monitor, long since, out string problem)
     {
         var newest = Newest(monitor);
-        var members = newest?.Members ?? [];
 
         // Where the sentinels know of no acknowledged write, the node with the most is promoted, and finds out itself whether it may lead.
         var isEstablished = monitor.MasterEpoch.IsEstablished;
+        var members = isEstablished ? newest?.Members ?? [] : Founders(monitor);
         var heard = monitor.Instances
             .Where(instance => IsHeard(instance, since) && instance.Quorum is { } report && (report.IsWhole || !isEstablished) && members.Contains(report.Name))
             .Where(instance => instance is not WatchedMaster { IsBlocked: true })

@@ -59,6 +59,19 @@ public class QuorumChoiceTests
     }
 
     [Fact]
+    public void After_an_accepted_loss_a_node_with_the_most_data_leads_that_only_the_master_counts_as_a_member()
+    {
+        var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 100, Priority: 100, IsWhole: false));
+        world.Instance(7002)!.Quorum = new("127.0.0.1:7002", 2, true, ["127.0.0.1:7001", "127.0.0.1:7003", "127.0.0.1:7004"]);
+        world.Run(11_000);
+
+        world.Sentinel("s1").Feed(LossAccepted.Instance);
+        world.Run(15_000);
+
+        Assert.Equal(0, world.Instance(7002)!.MasterPort);
+    }
+
+    [Fact]
     public void Sentinels_without_state_find_the_members_and_promote_the_newest_though_the_declared_master_is_gone()
     {
         var world = new SentinelWorld();

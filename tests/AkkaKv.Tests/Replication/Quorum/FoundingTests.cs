@@ -103,6 +103,23 @@ public class FoundingTests
         Assert.NotNull(master.NextMark());
     }
 
+    [Theory]
+    [InlineData("c:1", false)]
+    [InlineData("d:1", true)]
+    public void A_node_with_more_data_holds_a_founding_up_for_good_only_if_a_mark_names_it(string superior, bool leads)
+    {
+        var master = Master(epoch: 1, isWhole: true, lease: AfterLoss);
+        master.Declare(["a:1", "b:1", superior]);
+        Hear(master, "b:1", epoch: 0, offset: 0);
+        Hear(master, superior, epoch: 1, offset: 900, isWhole: true);
+        Pass(master, 10_000);
+        Assert.Null(master.NextMark());
+
+        Pass(master, 10_000);
+
+        Assert.Equal(leads, master.NextMark() is not null);
+    }
+
     [Fact]
     public void A_master_is_cut_off_while_a_majority_is_silent_on_open_connections()
     {
