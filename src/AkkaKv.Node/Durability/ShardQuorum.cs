@@ -306,7 +306,10 @@ internal sealed class ShardQuorum : IReplyQuorum
         _journal?.FollowHistory();
         if (_leadership is not { Epoch: > 0 } leadership)
             return;
-        while (!IsBlocked && leadership.NextMark() is { } mark)
+
+        // When the lease has run out, a successor may be founding the shard, and a mark would rank this node above it whatever data it has.
+        var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
+        while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
             Append(leadership, mark);
         if (IsBlocked)
             return;

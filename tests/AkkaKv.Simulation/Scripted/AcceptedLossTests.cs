@@ -51,6 +51,22 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
+    public void A_master_whose_lease_ends_while_it_waits_for_a_member_does_not_found_the_shard()
+    {
+        Launch(InMemory);
+        Kill(Node(3));
+        AwaitLog(Node(1), "A majority of the sentinels stands behind this master");
+        World.Run(1_000);
+
+        Pause([.. World.SentinelHosts]);
+        World.Run(6_000);
+
+        Assert.StartsWith("epoch=0,", Info(Node(1), "replication", "quorum_standing"));
+        Resume([.. World.SentinelHosts]);
+        AwaitReply("OK", Router, "SET", "key", "value");
+    }
+
+    [Fact]
     public void Nodes_that_lost_power_after_a_failover_still_outrank_one_with_older_data()
     {
         Start(new ClusterOptions { AppendFsync = "everysec" });
