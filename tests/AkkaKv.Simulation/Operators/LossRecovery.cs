@@ -1,3 +1,4 @@
+using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Disks;
@@ -30,6 +31,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
                     Empty(node);
             }
             StartNewNodes();
+            ReplaceMissingMembers();
             AcceptLosses();
             missing = convergence.Await(AttemptMs);
         }
@@ -76,12 +78,29 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
     {
         if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)
             return;
-        foreach (var node in world.Hosts.Where(host => host is { HasData: true, IsWanted: false, Process: null }))
+        world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
+    }
+
+    /// <summary>A shard without a majority needs empty nodes at the addresses of the members that were stopped for good.</summary>
+    private void ReplaceMissingMembers()
+    {
+        foreach (var quorum in world.DataHosts.Select(node => world.Monitoring.InfoOf(node)?.Quorum).OfType<QuorumReport>().ToList())
         {
-            node.Wipe();
-            node.IsWanted = true;
-            node.Start();
+            var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
+            if (world.Options.Layout == Layout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
+                removed.ForEach(StartEmpty);
         }
+    }
+
+    private bool ServesWith(Host master, string member) => world.Monitoring.InfoOf(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
+
+    private static bool IsRemoved(Host host) => host is { HasData: true, IsWanted: false, Process: null };
+
+    private static void StartEmpty(Host node)
+    {
+        node.Wipe();
+        node.IsWanted = true;
+        node.Start();
     }
 
     private bool HasNoShard(string address) => world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
