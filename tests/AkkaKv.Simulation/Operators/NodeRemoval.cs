@@ -5,6 +5,7 @@ namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
 /// An operator stops a node for good. It is started again if it ends without the sentinels' consent, because it is killed or gives up waiting, or if a sentinel logs that its slots have not moved.
+/// One that refuses to stop, because it cannot save, stays.
 /// </summary>
 internal sealed class NodeRemoval
 {
@@ -32,6 +33,8 @@ internal sealed class NodeRemoval
             return;
         _isNeeded |= line.StartsWith("This node stops", StringComparison.Ordinal);
         _hasStopped |= line == $"{host.Name} has stopped";
+        if (line.StartsWith($"{host.Name} goes on serving", StringComparison.Ordinal))
+            End(isWanted: true);
     }
 
     /// <summary>Fewer shards may have too little memory for all keys. The failed move says so, and the operator lifts the limit.</summary>
@@ -45,11 +48,15 @@ internal sealed class NodeRemoval
 
     private void OnEnded(Host host)
     {
-        if (host != _node)
-            return;
+        if (host == _node)
+            End(isWanted: _isNeeded || !_hasStopped);
+    }
+
+    private void End(bool isWanted)
+    {
         _world.Logged -= OnLogged;
         _world.Ended -= OnEnded;
         _world.Moves.Entered -= OnMoveChanged;
-        host.IsWanted = _isNeeded || !_hasStopped;
+        _node.IsWanted = isWanted;
     }
 }
