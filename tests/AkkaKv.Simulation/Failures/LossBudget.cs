@@ -105,7 +105,9 @@ internal sealed class LossBudget
 
     private void OnHeard(Host node, NodeInfo info)
     {
-        _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
+        // A node does not know its members before it has loaded its files.
+        if (info.Quorum is not { IsLoading: true })
+            _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
         if (info.Quorum is { IsWhole: true })
             _admitted.Add(node);
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
