@@ -50,13 +50,16 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         List<GroupState> states = [.. mayGoBack ? _past : _current];
         if (_unknown.Count == 0 && !mayEvict)
             return states;
+
+        // A move writes the keys one by one at its target, so a loss of that shard's last writes can take any of them.
+        var mayLoseKeys = mayGoBack && target.HasShards;
         var seen = states.ToHashSet();
         for (var index = 0; index < states.Count && !IsOverBudget; index++)
-            states.AddRange(Successors(states[index], mayEvict).Where(seen.Add));
+            states.AddRange(Successors(states[index], mayEvict, mayLoseKeys).Where(seen.Add));
         return states;
     }
 
-    private IEnumerable<GroupState> Successors(GroupState state, bool mayEvict)
+    private IEnumerable<GroupState> Successors(GroupState state, bool mayEvict, bool mayLoseKeys)
     {
         for (var index = 0; index < _unknown.Count; index++)
         {
@@ -65,7 +68,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         }
         for (var index = 0; mayEvict && index < state.Keys.Length; index++)
         {
-            if (state.Keys[index] is { } key && target.MayEvict(hasExpiry: key.DeadlineMs != 0))
+            if (state.Keys[index] is { } key && (mayLoseKeys || target.MayEvict(hasExpiry: key.DeadlineMs != 0)))
                 yield return state.Without(index);
         }
     }
