@@ -29,7 +29,7 @@ Task("Simulate")
     else if (HasArgument("seeds") || HasArgument("minutes"))
         DotNetRun("tests/AkkaKv.Simulation", PassOn("seeds", "minutes", "from"), new DotNetRunSettings { Configuration = configuration, NoBuild = true });
     else
-        RunTests("tests/AkkaKv.Simulation");
+        DotNetTest("tests/AkkaKv.Simulation", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "FullyQualifiedName~AkkaKv" });
 });
 
 Task("Mutants")

@@ -3,6 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Tests;
 
+[Trait("Suite", "Seeds")]
 public sealed class ClusterTests
 {
     /// <summary>Seeds that have failed. A change of the code can change their worlds, so each fault of the product also has a test of its own.</summary>

@@ -12,6 +12,7 @@ public sealed class DeterminismTests
     {
         var (first, second) = (ClusterRun.Run(seed, TraceLevel.Messages), ClusterRun.Run(seed, TraceLevel.Messages));
 
+        Assert.True(first.Violation is null, first.Describe());
         Assert.Equal(first.Trace, second.Trace);
         Assert.Equal(first.Counts, second.Counts);
     }
