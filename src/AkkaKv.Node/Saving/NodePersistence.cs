@@ -196,7 +196,9 @@ internal sealed class NodePersistence
     {
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
             return;
-        if (_isScheduled)
+
+        // While writes are refused, the next save point may be an hour away, or never come.
+        if (_isScheduled || RefusesWrites)
         {
             Begin();
             return;

@@ -1,0 +1,22 @@
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A background save fails, and no save point is near.</summary>
+public sealed class FailedSaveTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void The_node_stops_refusing_when_its_disk_works_again()
+    {
+        Start(new() { AppendFsync = null, DownAfterMs = 30_000, DataTuning = ["persistence.save=3600 1"] });
+        var master = Master;
+        master.Disk.FailRenames = 1;
+        Assert.Equal("Background saving started", Ask(master, "BGSAVE"));
+        AwaitReply("MISCONF", master, "PING");
+
+        master.Disk.FailRenames = 0;
+        World.Run(6_000);
+
+        Assert.Equal("OK", Ask(master, "SET", "key", "value"));
+    }
+}
