@@ -6,6 +6,8 @@ namespace AkkaKv.Slots;
 /// <param name="HeardAt">When it said so last.</param>
 internal sealed record HeardNode(string ShardName, long Since, long HeardAt)
 {
+    private const long FreshMs = 1_200;
+
     /// <summary>When it was given a place that it does not speak of yet.</summary>
     public long PlacedAt { get; init; } = long.MinValue / 2;
 
@@ -17,6 +19,9 @@ internal sealed record HeardNode(string ShardName, long Since, long HeardAt)
 
     /// <summary>Whether it still speaks.</summary>
     public bool IsThere(long now) => now - HeardAt < PlaceTimes.SilenceMaxMs;
+
+    /// <summary>Whether it has missed no announcement, so that this still holds.</summary>
+    public bool IsFresh(long now) => now - HeardAt <= FreshMs;
 
     /// <summary>Whether it has been given a place, and may be starting anew for that.</summary>
     public bool IsRestarting(long now) => now - PlacedAt < PlaceTimes.RestartMs;

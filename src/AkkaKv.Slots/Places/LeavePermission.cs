@@ -32,9 +32,10 @@ internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlac
             return LeaveVerdict.Stay;
         if (!roster.KnowsMembers(shard.Name, now))
             return LeaveVerdict.Stay;
-        if (roster.GoesOn(shard, now))
-            return roster.IsMajority(shard, roster.Staying(shard, now).Where(one => !roster.MayLackWrites(one, shard, now))) ? LeaveVerdict.Go : LeaveVerdict.Stay;
-        return DecideForStoppingShard(node, shard, view, now);
+        if (!roster.GoesOn(shard, now))
+            return DecideForStoppingShard(node, shard, view, now);
+        var complete = roster.Staying(shard, now).Where(one => roster.IsUpToDate(one, shard, since, now) && !roster.MayLackWrites(one, shard, now));
+        return roster.IsMajority(shard, complete) ? LeaveVerdict.Go : LeaveVerdict.Stay;
     }
 
     private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)

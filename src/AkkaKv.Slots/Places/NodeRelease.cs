@@ -3,9 +3,6 @@ namespace AkkaKv.Slots;
 /// <summary>Ends the shards that have no slots and will get none, and takes their place from nodes that no shard needs, so that they can get another.</summary>
 internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
 {
-    /// <summary>What a node has said last. It may have got another place since, and is not to lose that.</summary>
-    private const long FreshMs = 1_200;
-
     /// <summary>A shard that has had no slots for so long is over, and its nodes are free.</summary>
     private const long EmptyMaxMs = 15_000;
 
@@ -67,7 +64,9 @@ internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEff
             if (!isSurplus)
                 _surplusSince.Remove(node);
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.TurnMs;
-            if (now - heard.HeardAt <= FreshMs && (isLate || ShardPlaces.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
+
+            // A node that has been silent may have got another place meanwhile, and is not to lose that.
+            if (heard.IsFresh(now) && (isLate || ShardPlaces.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
                 effects.Place(node, "", []);
         }
     }

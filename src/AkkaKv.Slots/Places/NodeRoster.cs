@@ -113,6 +113,10 @@ internal sealed class NodeRoster(int nodesPerShard)
     public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
         _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.PlaceChangedAt < IntroducedMs));
 
+    /// <summary>Whether a member of a quorum has spoken just now, and since a given time. One that has restarted answers at its address for seconds before it can say what it has lost.</summary>
+    public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
+        !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
+
     /// <summary>Without a quorum, one node is enough.</summary>
     public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
         _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();

@@ -30,8 +30,23 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     {
         var places = Sentinel(turn: 0, startedAt: 0);
         places.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
+        HearOthers(places, StopAt + 500);
 
         Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
+    }
+
+    [Fact]
+    public void A_node_stays_until_the_others_have_spoken_again_because_one_may_have_restarted()
+    {
+        var places = Sentinel(turn: 0, startedAt: 0);
+        HearOthers(places, StopAt);
+        places.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt + 100);
+        places.Hear(Leaving.Master, Leaving.Name, StopAt + 1_000);
+        Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_100));
+
+        HearOthers(places, StopAt + 4_000);
+
+        Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_000, View, StopAt + 4_100));
     }
 
     [Fact]
@@ -41,6 +56,7 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
 
         for (long waited = 0; waited < 7_000; waited += 500)
             Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, waited, View, StopAt + waited));
+        HearOthers(places, StopAt + 7_000);
         Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 7_000, View, StopAt + 7_000));
     }
 
@@ -116,6 +132,7 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         places.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
         Assert.Equal(LeaveVerdict.Stay, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
 
+        HearOthers(places, StopAt + 1_200);
         places.HearStanding(Leaving.Replicas[1], isWhole: true, []);
 
         Assert.Equal(LeaveVerdict.Go, places.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
@@ -131,9 +148,10 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         AskAfter(0);
         Assert.Equal(LeaveVerdict.Stay, AskAfter(1_000));
 
-        places.Hear(wiped, Leaving.Name, StopAt + 1_500);
+        HearOthers(places, StopAt + 1_500);
         Assert.Equal(LeaveVerdict.Stay, AskAfter(1_600));
 
+        HearOthers(places, StopAt + 3_000);
         places.HearStanding(wiped, isWhole: true, []);
         Assert.Equal(LeaveVerdict.Go, AskAfter(3_500));
     }
@@ -229,6 +247,13 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
         places.Hear(Leaving.Master, Leaving.Name, StopAt);
         places.Hear(Leaving.Master, [.. Leaving.Nodes.Select(node => node.ToString())], View, StopAt);
         return places;
+    }
+
+    /// <summary>The nodes that stay when the first replica leaves announce themselves.</summary>
+    private static void HearOthers(ShardPlaces places, long now)
+    {
+        places.Hear(Leaving.Master, Leaving.Name, now);
+        places.Hear(Leaving.Replicas[1], Leaving.Name, now);
     }
 
     private static Shard ShardAt(string name, int port) => new(name, 1, new ShardNode("127.0.0.1", port), [new ShardNode("127.0.0.1", port + 1), new ShardNode("127.0.0.1", port + 2)]);
