@@ -81,8 +81,12 @@ internal sealed class LossBudget
 
     /// <summary>Whether a node's quorum still counts on another that was removed, or that has lost its files and waits for its place.</summary>
     private bool LacksMember(Host node) =>
-        _world.Options.Layout == Layout.FoundShards && _members.TryGetValue(node, out var members)
+        _world.Options.Layout == Layout.FoundShards && MembersAround(node) is var members
         && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress) && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
+
+    /// <summary>A node that was killed while it was being removed still has its place, but has not said so since. Its peers know.</summary>
+    private IReadOnlyList<string> MembersAround(Host node) =>
+        _members.GetValueOrDefault(node) ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
 
     private void Suspect(Host node, long durationMs)
     {
