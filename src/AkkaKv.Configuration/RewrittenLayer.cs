@@ -33,7 +33,7 @@ internal static class RewrittenLayer
 
                 standing.Add(setting.Path);
                 if (setting.Text is { } text)
-                    effective.Set(setting.Path, GivenText.Entry(text, declared is null ? null : now.Entry), new SettingSource(file.FilePath));
+                    effective.Set(setting.Path, GivenText.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true }, new SettingSource(file.FilePath));
                 else
                     effective.Remove(setting.Path);
             }

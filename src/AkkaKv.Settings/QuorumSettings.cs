@@ -42,7 +42,7 @@ public sealed record QuorumSettings
         ReplyTimeout = reader.Get(Setting.QuorumReplyTimeout),
     };
 
-    /// <summary>What must be true of a data node that is one of them.</summary>
+    /// <summary>What must be true of a data node that is one of them. A node that was taken out of the list while it ran may start again, so that it can be put back.</summary>
     internal void Check(NodeSettings settings, SettingsReader reader)
     {
         if (!IsOn || !settings.Has(RoleSet.Data))
@@ -50,7 +50,7 @@ public sealed record QuorumSettings
         var self = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
         if (!settings.Cluster.Enabled || !settings.Replication.Fencing)
             reader.Report($"{At}.nodes", "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing nobody knows whether another node is the master");
-        else if (!Nodes.Contains(self))
+        else if (!Nodes.Contains(self) && !reader.IsRewritten($"{At}.nodes"))
             reader.Report($"{At}.nodes", $"expected a list that has this data node in it, {self}");
         else if (Nodes.Distinct().Count() < Nodes.Count)
             reader.Report($"{At}.nodes", "expected each data node once");

@@ -8,7 +8,11 @@ namespace AkkaKv.Settings;
 /// <summary>One setting as it stands in the merged configuration: a single text, or a list of texts.</summary>
 /// <param name="Text">The value as written; a list's items joined by commas.</param>
 /// <param name="Items">The items of a list; null for a single value.</param>
-public sealed record SettingEntry(string Text, IReadOnlyList<string>? Items = null);
+public sealed record SettingEntry(string Text, IReadOnlyList<string>? Items = null)
+{
+    /// <summary>The node itself wrote it down while it ran.</summary>
+    public bool IsRewritten { get; init; }
+}
 
 /// <summary>One thing that is wrong with the settings.</summary>
 /// <param name="Path">The setting's full path, e.g. <c>akkakv.gateway.port</c>.</param>
@@ -72,6 +76,9 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
 
     /// <summary>Reports a problem found by the caller, for rules over several settings.</summary>
     public void Report(string path, string message) => _problems.Add(new SettingsProblem(path, message));
+
+    /// <inheritdoc cref="SettingEntry.IsRewritten"/>
+    public bool IsRewritten(string path) => entries.GetValueOrDefault(path)?.IsRewritten == true;
 
     /// <summary>Any text, the empty one included.</summary>
     public string Text(string path, string? orElse = null)

@@ -68,6 +68,27 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
     }
 
     [Fact]
+    public void A_removed_member_starts_again_and_can_be_put_back()
+    {
+        Start(new() { NodesPerShard = 5 });
+        var (master, removed) = (Master, Replicas[0]);
+        SetMembers(World.DataHosts.Except([removed]), "4/4");
+        Await("the new list in its file", () => ReadFile(removed, PathOf(removed, "settings.json")).Contains("quorum.nodes", StringComparison.Ordinal));
+        Stop(removed);
+
+        Restart(removed);
+
+        SetMembers(World.DataHosts, "5/5");
+
+        void SetMembers(IEnumerable<Host> nodes, string present)
+        {
+            Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "quorum-nodes", string.Join(' ', nodes.Select(node => node.Plan.DataAddress))));
+            Assert.Equal("OK", Ask(Router, "CONFIG", "REWRITE"));
+            Await($"{present} members", () => Info(master, "replication", "quorum_nodes_present") == present);
+        }
+    }
+
+    [Fact]
     public void A_member_that_missed_a_change_of_the_members_learns_them_with_a_full_resynchronisation()
     {
         Start(new() { NodesPerShard = 5, DataTuning = ["replication.backlog-size=16kb"] });
