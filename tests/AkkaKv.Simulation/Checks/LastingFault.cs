@@ -13,8 +13,8 @@ internal sealed class LastingFault(Fault fault)
 {
     private const double Chance = 0.3;
 
-    /// <summary>A master that still answers is watched for some seconds before it counts as down.</summary>
-    private const long OutageMaxMs = 20_000;
+    /// <summary>Silent links end after up to 16 s. The master then waits 3 s for its replicas, and the sentinels 3 s more, before the failover begins.</summary>
+    private const long OutageMaxMs = 24_000;
 
     /// <summary>Long enough for the membership to remove a node.</summary>
     private const long LingerMs = 8_000;
