@@ -44,8 +44,11 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public ClusterView With(IEnumerable<Shard> told)
     {
         var news = told.Where(shard => Find(shard.Name) is not { } known || (known.Epoch <= shard.Epoch && !known.Equals(shard))).ToList();
-        return news.Count == 0 ? this : new ClusterView(map, [.. news.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
+        return news.Count == 0 ? this : Replace(news);
     }
+
+    /// <summary>The same with these shards, whatever failovers of them are known.</summary>
+    public ClusterView Replace(IEnumerable<Shard> told) => new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
 
     /// <summary>The shards of which this view knows a later failover than <paramref name="told"/> does.</summary>
     public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) => [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];

@@ -55,7 +55,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _messenger = new NodeMessenger(_links, _members, _memory);
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
         _settings = local.Keyspace is null ? null : new SettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
-        _topology = new TopologyNews(self, local, _memory, rejoin, _settings, machine.Network);
+        _topology = new TopologyNews(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailovers(CountSentinels, machine.Clock));
 
         // Every actor answers Identify, also those of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
@@ -120,6 +120,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private IMailbox? MailboxOf(IActorRef actor) => actor.IsNobody() ? null : actor.AsMailbox(Self);
 
+    private int CountSentinels() => _members.With(RoleNames.Sentinel).Count() + (_sentinel.IsNobody() ? 0 : 1);
+
     private void Repeat()
     {
         _published.Tick();
@@ -168,7 +170,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private void OnShards(ShardsTold told)
     {
-        _topology.OnShards(told, Sender.AsMailbox(Self));
+        _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), Sender.AsMailbox(Self));
         if (!IsFromThisNode)
             return;
         _messenger.TellRole(RoleNames.Gateway, told);

@@ -2,6 +2,7 @@ using AkkaKv.Network;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Identity;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Peers;
 
@@ -12,17 +13,20 @@ namespace AkkaKv.Node.Peers;
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="settings">Needs a slot map to begin; null without a keyspace.</param>
 /// <param name="network">Compares host names.</param>
-internal sealed class TopologyNews(NodeAnnouncement self, LocalRoles local, ClusterMemory? memory, RejoinMemory rejoin, SettingsExchange? settings, INetwork network)
+/// <param name="forgotten">Says when an older master is to be believed.</param>
+internal sealed class TopologyNews(NodeAnnouncement self, LocalRoles local, ClusterMemory? memory, RejoinMemory rejoin, SettingsExchange? settings, INetwork network, ForgottenFailovers forgotten)
 {
     private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(5);
 
     /// <summary>A sentinel has sent a slot map or shards.</summary>
-    public void OnShards(ShardsTold told, IMailbox sentinel)
+    public void OnShards(ShardsTold told, HostPort node, IMailbox sentinel)
     {
         var known = rejoin.Shards;
         var view = (told.Map is { } map && memory?.Accept(map) != false ? known.With(map) : known).With(told.Shards);
         if (told.IsWhole)
             view = view.Only(told.Shards);
+        if (told.IsWhole && view.NewerThan(told.Shards).Count > 0 && forgotten.HearOlder(node))
+            view = view.Replace(told.Shards);
         if (view != known)
         {
             rejoin.Shards = view;

@@ -25,7 +25,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             Apply(monitor.Master, InfoReport.From(status), monitor.Now);
             return;
         }
-        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || HasMissedFailover(status))
+        if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status) || HasMissedFailover(status))
             MeetReplica(status.Address);
         if (monitor.FindReplica(status.Address) is not { } replica)
             return;
@@ -42,6 +42,10 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
     /// </summary>
     private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
+
+    /// <summary>A member that was the master when the sentinels lost their state follows nobody, so no master lists it.</summary>
+    private bool IsFormerMaster(NodeStatus status) =>
+        status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status) && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
 
     private bool SharesQuorumWithMaster(NodeStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());

@@ -56,6 +56,43 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
+    public void Nodes_forget_a_failover_that_the_sentinel_has_lost_together_with_its_master()
+    {
+        Start(TwoShards with { NodesPerShard = 2 });
+        var (first, second, bystander) = (Node(1), Node(2), Node(3));
+        AwaitReply("OK", first, "SET", "hello", "kept");
+        HandOver(first, second, bystander);
+
+        Kill(Sentinel, second);
+        Sentinel.Wipe();
+        Assert.Equal("OK", Ask(first, "REPLICAOF", "NO", "ONE"));
+        Restart(Sentinel);
+
+        AwaitRedirection(bystander, first);
+        AwaitReply("kept", Router, "GET", "hello");
+    }
+
+    [Fact]
+    public void A_master_that_was_away_while_the_sentinel_lost_its_disk_becomes_a_replica()
+    {
+        Start(new() { Sentinels = 1 });
+        var first = Master;
+        AwaitReply("OK", Sentinel, "SENTINEL", "FAILOVER", "mymaster", "COORDINATED");
+        Await("another master", () => Master != first);
+        AwaitOrder();
+        var (second, third) = (Master, Replicas.Single(node => node != first));
+
+        Pause(second);
+        Kill(Sentinel, first, third);
+        Sentinel.Wipe();
+        Restart(Sentinel, first, third);
+        AwaitReply("OK", first, "SET", "hello", "again");
+        Resume(second);
+
+        Await("the former master as a replica", () => Info(second, "replication", "master_link_status") == "up");
+    }
+
+    [Fact]
     public void A_shard_that_begins_anew_is_not_mistaken_for_the_lost_one_that_had_failovers()
     {
         string[] settings = ["nodes-per-shard=2"];
