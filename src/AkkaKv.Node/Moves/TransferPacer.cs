@@ -14,6 +14,7 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
 
     private int _isRequested;
     private long _commandsSeen;
+    private long _latestTickRequest;
     private volatile bool _rests;
 
     /// <summary>Requests a turn. Safe from any thread.</summary>
@@ -28,8 +29,17 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
             host.Machine.Workers.Run(this);
     }
 
-    /// <summary>Requests a turn for a timeout that ends before the next cron.</summary>
-    public void TickAfter(long delayMs) => host.Later(delayMs, tick);
+    /// <summary>Requests a turn for a timeout that ends before the next cron, in place of the one requested before.</summary>
+    /// <remarks>A turn that finds the move still waiting requests the next. If the earlier requests stayed, every write and every cron would add a timer that repeats for as long as the move waits.</remarks>
+    public void TickAfter(long delayMs)
+    {
+        var request = ++_latestTickRequest;
+        host.Later(delayMs, () =>
+        {
+            if (request == _latestTickRequest)
+                tick();
+        });
+    }
 
     void IThreadPoolWorkItem.Execute() => Post();
 

@@ -1,5 +1,7 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -44,6 +46,32 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
             Assert.Equal("OK", Ask(source, "SET", "hello", value));
 
         Assert.Contains("more was written", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message"));
+    }
+
+    [Fact]
+    public void A_move_that_waits_for_a_silent_target_does_not_get_busier_with_every_write()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        var (source, target) = (Node(1), Node(4));
+        AwaitReply("OK", source, "SET", "hello", "1");
+        World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+        Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
+        MoveObstacles.Block(World, [source], [target], Topology.DataPort, Passage.Dropped);
+        var eventsBefore = EventsOfOneSecond();
+
+        for (var count = 2; count < 100; count++)
+            Assert.Equal($"{count}", Ask(source, "INCR", "hello"));
+
+        Assert.InRange(EventsOfOneSecond(), 0, 2 * eventsBefore);
+        Assert.Equal("replicating", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
+    }
+
+    private long EventsOfOneSecond()
+    {
+        var before = World.Queue.Count;
+        World.Run(1_000);
+        return World.Queue.Count - before;
     }
 
     private static string Field(RespValue pairs, string name) => pairs.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
