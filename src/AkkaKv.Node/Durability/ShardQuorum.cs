@@ -187,7 +187,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (_leadership is not null)
             _host.LeadershipEnded();
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
-        _leadership = IsOn && isMaster ? new QuorumLeadership(Standing, _keepsMembers && Standing.IsOn ? Standing.Members : _declared.Names) : null;
+        _leadership = IsOn && isMaster ? new QuorumLeadership(Standing, _keepsMembers && Standing.IsOn ? Standing.Members : _declared.Names) { KeepsMembers = _keepsMembers } : null;
         if (isMaster)
             Standing.BecomeMaster(_history.Offset);
     }

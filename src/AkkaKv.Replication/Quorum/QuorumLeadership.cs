@@ -74,8 +74,12 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>The master could lead, but its epoch may have been used before: it must get a lease of at least this one. 0 otherwise.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
+    /// <summary>Whether the shard is founded anew with the members that it had, and not with the declared ones.</summary>
+    /// <remarks>Where the sentinels declare them, that is only a wish for the next step. The sentinels go on counting the present members, and keep nodes for no others.</remarks>
+    public bool KeepsMembers { get; init; }
+
     /// <summary>Who counts.</summary>
-    public IReadOnlyList<string> Members => standing.IsOn && !(IsFounding && !IsMarked) ? standing.Members : declared;
+    public IReadOnlyList<string> Members => standing.IsOn && (KeepsMembers || IsMarked || !IsFounding) ? standing.Members : declared;
 
     /// <summary>How many must have something.</summary>
     public int Majority => (Members.Count / 2) + 1;

@@ -63,5 +63,34 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         Assert.False(isWatchedAgain);
     }
 
+    [Fact]
+    public void After_an_accepted_loss_a_majority_of_the_members_serves_although_one_of_them_was_to_be_replaced()
+    {
+        Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=2s"] });
+        AwaitReply("OK", Router, "SET", "key", "value");
+        var (master, spare) = (MasterOf("shard1"), Node(4));
+        var replicas = World.DataHosts.Except([master]).ToList();
+        var (early, late) = (replicas[0], replicas[1]);
+        Kill(late);
+        World.Run(3_000);
+        AwaitReply("OK", Router, "SET", "key", "newer");
+        World.Run(3_000);
+        foreach (var node in World.DataHosts)
+            node.CutPower();
+        AwaitLog(master, "ACCEPT-DATA-LOSS shard1 to continue");
+
+        // The sentinels want the spare in the place of the absent member, which a master that does not serve cannot bring about.
+        spare.IsWanted = true;
+        spare.Start();
+        AwaitLog(Sentinel, $"{spare.Plan.DataAddress} get their place in shard1");
+        World.Run(5_000);
+        Kill(early, spare);
+        Restart(late);
+        World.Run(3_000);
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "shard1"));
+
+        AwaitReply("newer", Router, "GET", "key");
+    }
+
     private Host ReplicaOf(string shard) => World.Monitoring.ShardOf(MasterOf(shard)).Except([MasterOf(shard)]).First();
 }
