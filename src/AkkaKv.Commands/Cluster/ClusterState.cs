@@ -43,6 +43,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
     public bool IsKnown { get; private set; }
 
+    /// <summary>Whether every slot belongs to this node's shard.</summary>
+    internal bool OwnsAll { get; private set; }
+
     /// <summary>Whether a shard that has slots has no master that the sentinels hear.</summary>
     public bool HasGap { get; private set; }
 
@@ -80,6 +83,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     {
         View = view;
         IsKnown = view.IsComplete;
+        OwnsAll = view.Map?.RangesOf(ShardName).Sum(range => range.Count) == KeySlot.Count;
         HasGap = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
         if (view.Map is { } map)
             _rights.Learn(map, nowMs);

@@ -5,6 +5,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
+using AkkaKv.Scripting.Runtime;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
@@ -38,8 +39,8 @@ internal sealed class SlotCheck(CommandEngine engine)
     public static bool IsRedirection(ReadOnlySpan<byte> error) =>
         error.StartsWith("MOVED "u8) || error.StartsWith("CLUSTERDOWN "u8) || error.StartsWith("CROSSSLOT "u8) || error.StartsWith("TRYAGAIN "u8);
 
-    /// <summary>The error for a request that this node does not serve; empty: it does.</summary>
-    public ReadOnlySpan<byte> FirstClosed(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
+    /// <summary>The error for a request that this node does not serve; empty: it does. The flags include those of its script or transaction.</summary>
+    public ReadOnlySpan<byte> FirstClosed(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsJudgedLater(session, row))
         {
@@ -47,7 +48,7 @@ internal sealed class SlotCheck(CommandEngine engine)
         }
 
         SlotSum slots = Sum(cluster, session, row, request);
-        bool isChanging = row.Has(CommandFlags.Write) || (row == engine.ExecRow && session.Transaction is { } transaction && (transaction.AnyFlags & CommandFlags.Write) != 0);
+        bool isChanging = (flags & CommandFlags.Write) != 0;
         if (slots.First < 0)
         {
             return default;
@@ -134,14 +135,16 @@ internal sealed class SlotCheck(CommandEngine engine)
 
     /// <summary>Why a script may not use a key; empty: it may.</summary>
     /// <param name="cluster">The cluster.</param>
+    /// <param name="caller">The client that runs the script.</param>
+    /// <param name="flags">What the script says about itself.</param>
     /// <param name="slot">The slot of the keys that the script was given, or has used so far; becomes that of this request.</param>
     /// <param name="row">The command that it calls.</param>
     /// <param name="request">The request.</param>
-    public ReadOnlySpan<byte> FirstClosedToScript(ClusterState cluster, ref int slot, CommandRow row, in Arguments request)
+    public ReadOnlySpan<byte> FirstClosedToScript(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
     {
         if (row.Keys.Count == 0)
         {
-            return default;
+            return IsAboutAllKeys(row) ? FirstClosedToAllKeys(cluster, caller, row) : default;
         }
 
         var slots = new SlotSum(cluster, allowsDifferent: false);
@@ -156,7 +159,9 @@ internal sealed class SlotCheck(CommandEngine engine)
             return "ERR Script attempted to access a non local key in a cluster node"u8;
         }
 
-        if (slots.AreDifferent || (slot >= 0 && slot != slots.First))
+        // A router's client does not know which slots share a node, so its script would work only until they move.
+        bool mayChangeSlot = !caller.IsRouted && (flags & (ScriptFlags.Compatibility | ScriptFlags.AllowCrossSlotKeys)) != 0;
+        if (slots.AreDifferent || (slot >= 0 && slot != slots.First && !mayChangeSlot))
         {
             return "ERR Script attempted to access keys that do not hash to the same slot"u8;
         }
@@ -176,6 +181,21 @@ internal sealed class SlotCheck(CommandEngine engine)
         var slots = new SlotSum(cluster, allowsDifferent: true);
         Add(ref slots, row, request);
         return slots.First;
+    }
+
+    private static bool IsAboutAllKeys(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" or "swapdb";
+
+    private ReadOnlySpan<byte> FirstClosedToAllKeys(ClusterState cluster, ClientSession caller, CommandRow row)
+    {
+        if (caller.IsRouted && !cluster.OwnsAll)
+        {
+            return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
+        }
+
+        // A script that declares a key of another slot has not waited for the move.
+        return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
+            ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
+            : default;
     }
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>

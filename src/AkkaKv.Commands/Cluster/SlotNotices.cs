@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
@@ -12,7 +13,7 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="settings">Say by what clients know the nodes.</param>
 public sealed class SlotNotices(ServerSettings settings)
 {
-    /// <summary>Numbers from here on are no versions of the slot map.</summary>
+    /// <summary>Numbers from here on are not those of moves.</summary>
     private const long OfFailovers = 1L << 40;
 
     /// <summary>Libraries look at the whole cluster by each notice. Where slots move one by one, as redis-cli moves them, they hear of many at once.</summary>
@@ -88,7 +89,7 @@ public sealed class SlotNotices(ServerSettings settings)
             if (moved.Count > 0)
             {
                 _toldAtMs = nowMs;
-                TellMoved(cluster, map.Version, moved);
+                TellMoved(cluster, NumberOf(map, moved[0].Slots), moved);
             }
         }
 
@@ -99,11 +100,14 @@ public sealed class SlotNotices(ServerSettings settings)
             {
                 reply.Push(3);
                 reply.Bulk("SMIGRATING"u8);
-                reply.Integer(map.Version);
+                reply.Integer(NumberOf(map, begun.Slots));
                 reply.Bulk(string.Join(',', begun.Slots));
             });
         }
     }
+
+    /// <summary>Clients drop a notice whose number they have seen, and two masters can report different moves of one version of the map.</summary>
+    private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 
     private bool IsDue(long nowMs) => nowMs - _toldAtMs >= PauseMs;
 
@@ -122,8 +126,12 @@ public sealed class SlotNotices(ServerSettings settings)
         }
     });
 
-    private string EndpointOf(ShardNode node, ClusterView view) =>
-        view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own && settings.PreferredEndpoint.HostOf(own, node) is { } host ? $"{node.Address with { Host = host }}" : $"{node}";
+    /// <summary>As in MOVED, an IPv6 address has no brackets: libraries would take them for a part of the host.</summary>
+    private string EndpointOf(ShardNode node, ClusterView view)
+    {
+        string? host = view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own ? settings.PreferredEndpoint.HostOf(own, node) : null;
+        return string.Create(CultureInfo.InvariantCulture, $"{host ?? node.Host}:{node.Port}");
+    }
 
     private void Tell(Action<ReplyWriter> write)
     {

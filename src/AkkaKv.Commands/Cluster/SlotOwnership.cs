@@ -97,6 +97,11 @@ public sealed class SlotOwnership
 
         _engine.ForeignKeys.LookAgain();
         EndShardSubscriptions(cluster);
+        if (before.Map is { } former && former.RangesOf(cluster.ShardName).Any(range => !Enumerable.Range(range.First, range.Count).All(cluster.Owns)))
+        {
+            SlotsLost(cluster);
+        }
+
         Decided(nowMs);
     }
 
@@ -111,7 +116,7 @@ public sealed class SlotOwnership
         cluster.SetHolding(holds);
         if (holds)
         {
-            _engine.Waiting.HoldBack(move);
+            _engine.Waiting.HoldBack(move.Has);
         }
         else
         {
@@ -188,6 +193,15 @@ public sealed class SlotOwnership
         {
             _engine.ForeignKeys.Proofs.Revoke(slot);
         }
+    }
+
+    private void SlotsLost(ClusterState cluster)
+    {
+        // The new owner does not know what clients have read here, keys that do not exist included.
+        _engine.Tracking.InvalidateAll();
+
+        // Only the master that moved the slots has held their waiting clients back. Those of a replica are redirected now.
+        _engine.Waiting.HoldBack(slot => !cluster.Owns(slot));
     }
 
     private void Decided(long nowMs)

@@ -68,7 +68,7 @@ internal sealed class Gates
 
         if (_engine.Cluster is { } cluster && !fromMaster && session.Import is null)
         {
-            closed = _slots.FirstClosed(cluster, session, row, request);
+            closed = _slots.FirstClosed(cluster, session, row, request, any);
             if (!closed.IsEmpty)
             {
                 return closed;

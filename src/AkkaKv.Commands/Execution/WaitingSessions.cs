@@ -176,11 +176,11 @@ internal sealed class WaitingSessions(CommandEngine engine)
     /// <summary>Which shard has which slots is another thing than before: what waits for that can be tried again.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
-    /// <summary>Whoever waits for a key of these slots is held back with his request, which comes again when it is decided who has them.</summary>
-    public void HoldBack(Slots.SlotMove move)
+    /// <summary>Clients that wait for a key of these slots are held back; their requests run again when it is decided which shard has the slots.</summary>
+    public void HoldBack(Func<int, bool> isConcerned)
     {
         List<ClientSession> concerned =
-            [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => move.Has(Slots.KeySlot.Of(awaited.Key))))];
+            [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => isConcerned(Slots.KeySlot.Of(awaited.Key))))];
         foreach (ClientSession session in concerned)
         {
             var wait = (BlockedOnKeys)session.Blocked!;

@@ -30,7 +30,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     private readonly SlotCheck _slots;
     private OwnedArguments? _request;
 
-    /// <summary>In a cluster: the slot of all its keys; -1 while it has none.</summary>
+    /// <summary>In a cluster: the slot of the keys that it has used last; -1 while it has none.</summary>
     private int _slot;
 
     public ScriptRun(CommandEngine engine, Dispatcher dispatcher)
@@ -235,7 +235,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return "ERR Write commands are not allowed from read-only scripts."u8;
         }
 
-        if (_engine.Cluster is { } cluster && !fromMaster && _slots.FirstClosedToScript(cluster, ref _slot, row, request) is { IsEmpty: false } foreign)
+        if (_engine.Cluster is { } cluster && !fromMaster && _slots.FirstClosedToScript(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
         {
             return foreign;
         }

@@ -170,6 +170,13 @@ public sealed class SlotMoveCommandTests : IDisposable
     [InlineData("SLOTS 0 9 NODE x", "ERR syntax error")]
     public void What_cannot_be_moved_is_refused(string words, string error) => Assert.Equal($"(error) {error}", _source.Line($"CLUSTER MIGRATESLOTS {words}"));
 
+    [Fact]
+    public void The_requests_of_valkey_cli_are_understood()
+    {
+        Assert.Equal("[\"cluster-databases\", \"16\"]", _source.Line("CONFIG GET cluster-databases"));
+        Assert.Equal("(error) ERR Unknown node nobody", _source.Line("CLUSTER MIGRATESLOTS SLOTSRANGE\0 0 9 NODE nobody"));
+    }
+
     private static TestNode Create(string shard, int port)
     {
         var node = new TestNode();

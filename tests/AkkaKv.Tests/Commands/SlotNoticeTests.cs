@@ -31,9 +31,9 @@ public sealed class SlotNoticeTests : IDisposable
     {
         Assert.Equal("OK", _client.Line("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type internal-ip"));
         Learn(First.Begin(Move)!);
-        Assert.Equal([">[SMIGRATING, (integer) 2, 7,800-900]"], Heard());
+        Assert.Equal([">[SMIGRATING, (integer) 32775, 7,800-900]"], Heard());
         Learn(First.Begin(Move)!.Complete("m1")!);
-        Assert.Equal([">[SMIGRATED, (integer) 3, [[10.0.0.1:7001, 10.0.0.2:7002, 7,800-900]]]"], Heard());
+        Assert.Equal([">[SMIGRATED, (integer) 49159, [[10.0.0.1:7001, 10.0.0.2:7002, 7,800-900]]]"], Heard());
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class SlotNoticeTests : IDisposable
         Learn(First.Begin(Move)!);
         _ = Heard();
         Learn(First.Begin(Move)!.Cancel("m1")!);
-        Assert.Equal([">[SMIGRATED, (integer) 3, [[10.0.0.1:7001, 10.0.0.1:7001, 7,800-900]]]"], Heard());
+        Assert.Equal([">[SMIGRATED, (integer) 49159, [[10.0.0.1:7001, 10.0.0.1:7001, 7,800-900]]]"], Heard());
     }
 
     [Fact]
@@ -59,9 +59,9 @@ public sealed class SlotNoticeTests : IDisposable
             Learn(map);
         }
 
-        Assert.Equal([">[SMIGRATING, (integer) 2, 0]", ">[SMIGRATED, (integer) 3, [[10.0.0.1:7001, 10.0.0.2:7002, 0]]]"], Heard());
+        Assert.Equal([">[SMIGRATING, (integer) 32768, 0]", ">[SMIGRATED, (integer) 49152, [[10.0.0.1:7001, 10.0.0.2:7002, 0]]]"], Heard());
         _node.Advance(1_000);
-        Assert.Equal([">[SMIGRATED, (integer) 21, [[10.0.0.1:7001, 10.0.0.2:7002, 1-9]]]"], Heard());
+        Assert.Equal([">[SMIGRATED, (integer) 344065, [[10.0.0.1:7001, 10.0.0.2:7002, 1-9]]]"], Heard());
     }
 
     [Fact]
@@ -71,6 +71,31 @@ public sealed class SlotNoticeTests : IDisposable
         Learn(First, new Shard("a", 4, Replica, [Self]));
         string notice = Assert.Single(Heard());
         Assert.EndsWith("[[10.0.0.1:7001, 10.0.0.1:7003, 0-8191]]]", notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Two_masters_give_their_moves_of_one_map_different_numbers()
+    {
+        using var second = new TestNode();
+        second.Engine.Cluster = new ClusterState("b", Other);
+        second.Engine.Slots.Learn(_node.Engine.Cluster!.View, 0, second.NowMs);
+        TestClient other = second.Connect();
+        other.Line("HELLO 3");
+        other.Line("CLIENT MAINT_NOTIFICATIONS ON");
+        _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
+
+        Learn(First.Begin(Move)!.Complete("m1")!.Begin(new SlotMove("m2", "b", "a", [new SlotRange(9000, 9000)]))!.Complete("m2")!);
+        second.Engine.Slots.Learn(_node.Engine.Cluster.View, 0, second.NowMs);
+
+        Assert.NotEqual(Assert.Single(Heard()).Split(',')[1], Assert.Single(other.ReceivedText()).Split(',')[1]);
+    }
+
+    [Fact]
+    public void An_IPv6_address_is_written_as_in_MOVED()
+    {
+        _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
+        Learn(First, new Shard("a", 4, new ShardNode("fd00::3", 7003), [Self]));
+        Assert.EndsWith("[[10.0.0.1:7001, fd00::3:7003, 0-8191]]]", Assert.Single(Heard()), StringComparison.Ordinal);
     }
 
     [Theory]

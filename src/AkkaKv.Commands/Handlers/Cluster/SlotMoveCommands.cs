@@ -183,7 +183,9 @@ internal static class SlotMoveCommands
     {
         job = default;
         var slots = new List<SlotRange>();
-        if (!context.IsWord(at, "SLOTSRANGE"u8))
+
+        // valkey-cli 9.1 sends the word with its terminating NUL, at which Valkey's comparison stops.
+        if (!context.IsWord(at, "SLOTSRANGE"u8) && !context.IsWord(at, "SLOTSRANGE\0"u8))
         {
             context.Reply.Error(ErrorText.Syntax);
             return false;

@@ -22,6 +22,12 @@ internal static class ConfigCommands
             }
         }
 
+        // valkey-cli asks for Valkey's name before it moves a slot. It is no parameter of its own, so patterns do not match it.
+        if (context.Args.Count == 3 && context.IsWord(2, "cluster-databases"u8))
+        {
+            shown.Add(("cluster-databases", Setting.Databases.Show(context.Settings)));
+        }
+
         context.Reply.Map(shown.Count);
         foreach ((string name, string value) in shown)
         {

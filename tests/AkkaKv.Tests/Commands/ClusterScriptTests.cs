@@ -1,0 +1,75 @@
+using AkkaKv.Slots;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Commands.Imports;
+
+namespace AkkaKv.Tests.Commands;
+
+/// <summary>Which keys a script may use at a node that has the slots of hello and bar, but not that of foo.</summary>
+public sealed class ClusterScriptTests : IDisposable
+{
+    private const string TwoSlots = "redis.call('SET', 'hello', 1) return redis.call('INCR', 'bar')";
+    private const string CrossSlot = "(error) ERR Script attempted to access keys that do not hash to the same slot";
+
+    private readonly TestNode _node = MovingSlot.NodeOf("a", MovingSlot.First);
+
+    public void Dispose() => _node.Dispose();
+
+    [Theory]
+    [InlineData(TwoSlots, "(integer) 1")]
+    [InlineData("#!lua flags=allow-cross-slot-keys\n" + TwoSlots, "(integer) 1")]
+    [InlineData("#!lua\n" + TwoSlots, CrossSlot)]
+    [InlineData("return redis.call('MGET', 'hello', 'bar')", CrossSlot)]
+    [InlineData("return redis.call('GET', 'foo')", "(error) ERR Script attempted to access a non local key")]
+    [InlineData("return redis.call('DBSIZE')", "(integer) 0")]
+    public void A_direct_script_uses_several_slots_of_its_node_as_in_Redis(string script, string reply) =>
+        Assert.StartsWith(reply, _node.Ask("EVAL", script, "1", "hello"), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_routed_script_stays_with_one_slot()
+    {
+        _node.Line("CLIENT ROUTED 77");
+        Assert.StartsWith(CrossSlot, _node.Ask("EVAL", TwoSlots, "0"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'KEYS', '*'")]
+    [InlineData("'SCAN', 0")]
+    [InlineData("'DBSIZE'")]
+    [InlineData("'RANDOMKEY'")]
+    [InlineData("'FLUSHDB'")]
+    [InlineData("'FLUSHALL'")]
+    [InlineData("'SWAPDB', 0, 1")]
+    public void A_routed_script_gets_the_whole_keyspace_or_an_error(string call)
+    {
+        using TestNode only = MovingSlot.NodeOf("a", SlotMap.Even(["a"]));
+        only.Line("CLIENT ROUTED 77");
+        _node.Line("CLIENT ROUTED 77");
+        string script = $"redis.call({call}) return 1";
+
+        Assert.Equal("(integer) 1", only.Ask("EVAL", script, "0"));
+        Assert.StartsWith("(error) ERR Script attempted to access the whole keyspace", _node.Ask("EVAL", script, "0"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'SET', 'hello', 2")]
+    [InlineData("'FLUSHALL'")]
+    public void A_script_with_a_key_of_another_slot_does_not_write_to_one_that_is_changing_its_shard(string call)
+    {
+        _node.Engine.Slots.SetOwnMove(MovingSlot.Move, 0);
+        _node.Learn(MovingSlot.Begun);
+        _node.Engine.Slots.Hold(true, 0);
+
+        Assert.Contains("is changing its shard", _node.Ask("EVAL", $"return redis.call({call})", "1", "bar"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_replica_redirects_a_script_that_says_that_it_writes()
+    {
+        _node.Follow();
+        _node.Settle();
+        _node.Line("READONLY");
+
+        Assert.StartsWith("(error) MOVED 866 ", _node.Ask("EVAL", "#!lua\nreturn 1", "1", "hello"), StringComparison.Ordinal);
+        Assert.Equal("(integer) 1", _node.Ask("EVAL", "#!lua flags=no-writes\nreturn 1", "1", "hello"));
+    }
+}
