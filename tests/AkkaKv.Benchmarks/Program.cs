@@ -5,6 +5,7 @@ using AkkaKv.Benchmarks.Latency;
 using AkkaKv.Benchmarks.Persistence;
 using AkkaKv.Benchmarks.Quorum;
 using AkkaKv.Benchmarks.Replication;
+using AkkaKv.Benchmarks.Router;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
 using BenchmarkDotNet.Running;
@@ -23,6 +24,7 @@ const string usage =
     {ReplicationOptions.Usage}
     {FailoverOptions.Usage}
     {QuorumOptions.Usage}
+    {RouterOptions.Usage}
     {SlotsOptions.Usage}
     {ShardsOptions.Usage}
     anything else      BenchmarkDotNet's own arguments, e.g. --filter '*'
@@ -48,6 +50,7 @@ try
         ["replication", .. var rest] => ReplicationComparison.Execute(ReplicationOptions.Parse(rest)),
         ["failover", .. var rest] => FailoverTrials.Execute(FailoverOptions.Parse(rest)),
         ["quorum", .. var rest] => QuorumComparison.Execute(QuorumOptions.Parse(rest)),
+        ["router", .. var rest] => RouterComparison.Execute(RouterOptions.Parse(rest)),
         ["slots", .. var rest] => SlotMoveComparison.Execute(SlotsOptions.Parse(rest)),
         ["shards", .. var rest] => ShardsComparison.Execute(ShardsOptions.Parse(rest)),
         ["fleet", .. var rest] => FleetProbe.Execute(ShardsOptions.Parse(rest)),

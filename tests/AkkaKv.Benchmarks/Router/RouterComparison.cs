@@ -1,0 +1,73 @@
+using System.Diagnostics;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Router;
+
+/// <summary>
+/// What the router costs: redis-benchmark at a single master, directly and through the router in turn. The router's processor time is compared with what the
+/// master takes for a direct request, because behind the router the master gets its requests in larger batches and takes less.
+/// </summary>
+internal static class RouterComparison
+{
+    /// <summary>Requests of the first run of a load for each one in flight on a connection, from which its rate is estimated.</summary>
+    private const int ProbeRequests = 10_000;
+
+    private static readonly (string Test, int Pipeline)[] Rows = [("GET", 1), ("SET", 1), ("GET", 16), ("SET", 16)];
+
+    public static int Execute(RouterOptions options)
+    {
+        if (!RedisBenchmark.CanCompare("redis-benchmark"))
+            return 0;
+        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--replicas", "0");
+        using (var master = new RespConnection(topology.MasterPort(0)))
+            master.FillNumbered(BenchmarkTest.KeySpace);
+
+        Console.WriteLine(
+            $"redis-benchmark with 50 clients, one master. Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; "
+            + $"in brackets {PairedRates.Bounds(options.Rounds)}. Times are processor time for a request.");
+        Console.WriteLine();
+        Console.WriteLine("| | master, direct, µs | master, routed, µs | router, µs | router / master, direct | direct, thousand/s | routed, thousand/s | routed / direct |");
+        Console.WriteLine("|---|---|---|---|---|---|---|---|");
+        foreach (var (name, pipeline) in Rows)
+        {
+            var test = BenchmarkTest.Find(name)!;
+            var rounds = PairedRates.InTurn(options.Rounds, WarmedUp(topology.MasterPort(0)), WarmedUp(topology.RouterPort));
+            var times = PairedRates.Of([.. rounds.Select(round => (round.First.MasterMicroseconds, round.Second.RouterMicroseconds))]);
+            var rates = PairedRates.Of([.. rounds.Select(round => (round.First.Rate, round.Second.Rate))]);
+            var masterWhenRouted = PairedRates.Median([.. rounds.Select(round => round.Second.MasterMicroseconds)]);
+            Console.WriteLine(
+                $"| {name} -P {pipeline} | {times.First:F2} | {masterWhenRouted:F2} | {times.Second:F2} | {times.Ratio} "
+                + $"| {rates.First / 1000:F1} | {rates.Second / 1000:F1} | {rates.Ratio} |");
+
+            // redis-benchmark counts requests and not time, so each run has as many as the one before it would have done in the time.
+            Func<Cost> WarmedUp(int port)
+            {
+                var rate = RedisBenchmark.Rate(port, test, pipeline, ProbeRequests * pipeline);
+
+                // .NET compiles code finally while it runs, which takes processor time of its own.
+                Load();
+                return Load;
+
+                Cost Load()
+                {
+                    var cost = Measure(topology, port, test, pipeline, (int)(rate * options.Seconds));
+                    rate = cost.Rate;
+                    return cost;
+                }
+            }
+        }
+
+        return 0;
+    }
+
+    private static Cost Measure(LocalProcesses topology, int port, BenchmarkTest test, int pipeline, int requests)
+    {
+        var (masterBefore, routerBefore) = (topology.Average("master", Microseconds), topology.Average("router", Microseconds));
+        var rate = RedisBenchmark.Rate(port, test, pipeline, requests);
+        return new Cost(rate, (topology.Average("master", Microseconds) - masterBefore) / requests, (topology.Average("router", Microseconds) - routerBefore) / requests);
+    }
+
+    private static double Microseconds(Process process) => process.TotalProcessorTime.TotalMicroseconds;
+
+    private readonly record struct Cost(double Rate, double MasterMicroseconds, double RouterMicroseconds);
+}
