@@ -39,6 +39,7 @@ public sealed class CommandEngine : IDisposable
         PubSub = new PubSubHub(IsForeign);
         Random = new RandomSequence(randomSeed);
         Closing = new SessionClosing(this);
+        Routers = new RouterSessions(this);
         Housekeeping = new Housekeeping(this);
         KeyChanges = new KeyChanges(this);
         Events = new HostEvents(this);
@@ -183,6 +184,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Closes connections.</summary>
     public SessionClosing Closing { get; }
+
+    /// <summary>What routers must learn when they connect again.</summary>
+    public RouterSessions Routers { get; }
 
     /// <summary>The work between requests.</summary>
     public Housekeeping Housekeeping { get; }

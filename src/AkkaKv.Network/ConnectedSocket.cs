@@ -22,6 +22,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether it uses TLS.</summary>
     public abstract bool IsEncrypted { get; }
 
+    /// <summary>Which of the <see cref="INetwork.SocketThreads"/> is to serve it, if the system allows a choice; null: any. To be set before a connection takes it over.</summary>
+    public int? PreferredThread { get; set; }
+
     /// <summary>The system's descriptor or handle, for display only.</summary>
     internal abstract long Number { get; }
 

@@ -8,6 +8,9 @@ public interface INetwork
     /// <summary>The longest time, in milliseconds, for which one of the threads that serve sockets has been kept from them by now. It is 0 for a network without such threads.</summary>
     long LongestStallMs => 0;
 
+    /// <summary>How many threads serve accepted sockets.</summary>
+    int SocketThreads => 1;
+
     /// <summary>Connects, and reports the result exactly once. The receiver owns the socket, so it must dispose one that it no longer wants.</summary>
     void Connect(ConnectRequest request, Action<ConnectResult> done);
 

@@ -37,6 +37,9 @@ public sealed class SystemNetwork : INetwork
     public void IsOwnHost(string host, Action<bool> done) => Report(() => IsOwnHostAsync(host), done);
 
     /// <inheritdoc/>
+    public int SocketThreads => Io.EpollLoop.Count;
+
+    /// <inheritdoc/>
     public bool TryAtEndOfRound(Action action) => Io.EpollLoop.TryAtEndOfRound(action);
 
     /// <inheritdoc/>

@@ -88,7 +88,7 @@ public sealed class SystemSocket : ConnectedSocket
     {
         SocketOptions.SetNoDelay(_socket);
         var tls = _serverTls is null ? _clientTls : TlsSession.Accept(_socket, _serverTls);
-        return tls is null ? SocketIo.Over(_socket, owner, _isWatched) : new TlsIo(tls, owner);
+        return tls is null ? SocketIo.Over(_socket, owner, _isWatched, PreferredThread) : new TlsIo(tls, owner);
     }
 
     /// <inheritdoc/>

@@ -109,6 +109,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>What was to be received elsewhere is there. The same result as of <see cref="OnInput"/>.</summary>
     protected virtual bool OnReceivedElsewhere() => true;
 
+    /// <summary>All that the peer sends has been received. It may still be reading.</summary>
+    protected virtual void OnEndOfInput() => Close();
+
     /// <summary>The connection is closed, by either side; called once.</summary>
     protected abstract void OnClosed();
 
@@ -350,7 +353,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
         if (received <= 0)
         {
-            Close();
+            if (received == 0)
+                OnEndOfInput();
+            else
+                Close();
             return false;
         }
         _traffic.AddReceived(received);

@@ -79,5 +79,8 @@ public readonly struct Arguments
         }
     }
 
+    /// <summary>The request that begins at argument <paramref name="index"/>.</summary>
+    public Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
+
     private unsafe ReadOnlySpan<byte> ReceivedElsewhere(int length) => new((void*)_ranges[_first + Count].Address, length);
 }

@@ -1,22 +1,85 @@
+using System.Text;
+
 namespace AkkaKv.Routing;
 
-/// <summary>What the router answers itself where no master can.</summary>
+/// <summary>An error that the router answers itself.</summary>
+/// <param name="kind">How it is counted.</param>
+/// <param name="text">Its code and words.</param>
+internal sealed class RouterError(RouterErrorKind kind, string text)
+{
+    public RouterErrorKind Kind => kind;
+
+    public byte[] Reply { get; } = Encoding.UTF8.GetBytes($"-{text}\r\n");
+}
+
+/// <summary>The router's own errors, and what it reads from those of masters.</summary>
 internal static class RouterErrors
 {
-    public static ReadOnlySpan<byte> UnknownOutcome =>
-        "-UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed\r\n"u8;
+    private static readonly byte[][] CodesOfNotExecuted =
+    [
+        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ').Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
+    ];
 
-    /// <summary>
-    /// Answers a WAIT behind requests that an earlier connection carried. A master counts the replicas that have what was written on the connection that asks; on a new one that
-    /// is nothing, so that it would at once vouch for writes that it may never have had.
-    /// </summary>
-    public static ReadOnlySpan<byte> CannotVouch =>
-        "-UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before\r\n"u8;
+    public static RouterError UnknownOutcome { get; } =
+        new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
 
-    /// <summary>Answers a request that cannot be repeated in order; see <see cref="RequestOrder"/>.</summary>
-    public static ReadOnlySpan<byte> Overtaken =>
-        "-TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed\r\n"u8;
+    /// <summary>A new master would count its replicas at once for writes that it may never have had.</summary>
+    public static RouterError CannotVouch { get; } =
+        new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
 
-    public static ReadOnlySpan<byte> NoMaster =>
-        "-TRYAGAIN No master is reachable; the command was not executed\r\n"u8;
+    public static RouterError Overtaken { get; } =
+        new(RouterErrorKind.Overtaken, "TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed");
+
+    public static RouterError NoMaster { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master is reachable; the command was not executed");
+
+    public static RouterError SlotMoved { get; } = new(RouterErrorKind.SlotMoved, "TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed");
+
+    public static RouterError CrossSlot { get; } = new(RouterErrorKind.CrossSlot, "CROSSSLOT Keys in request don't hash to the same slot");
+
+    public static RouterError NoAuth { get; } = Refused("NOAUTH Authentication required.");
+
+    public static RouterError ExecAbort { get; } = Refused("EXECABORT Transaction discarded because of previous errors.");
+
+    public static RouterError SeveralShardsInTransaction { get; } = Refused("ERR This command is for all shards, and a transaction is for one");
+
+    public static RouterError NotInTransaction { get; } = Refused("ERR A router does not take this command in a transaction");
+
+    public static RouterError Internal { get; } = Refused("ERR This command is for routers; a router does not pass it on");
+
+    public static RouterError OneServerOnly { get; } = Refused("ERR This command is for one server; a router of several shards does not pass it on");
+
+    /// <summary>The master takes a replica's host from its connection, and sentinels would watch or promote what is not there.</summary>
+    public static RouterError Replica { get; } =
+        Refused("ERR A replica cannot follow a router, because it would be known by the router's address; let it follow the master itself");
+
+    public static RouterError Refused(string text) => new(RouterErrorKind.Refused, text);
+
+    public static RouterError ConnectionRefused(string reason) =>
+        new(RouterErrorKind.NoMaster, $"TRYAGAIN A master refuses another connection ({reason}); the command was not executed");
+
+    public static bool IsError(ReadOnlySpan<byte> reply) => reply is [(byte)'-' or (byte)'!', ..];
+
+    /// <summary>Whether an error says that no part of its request was executed.</summary>
+    public static bool SaysNotExecuted(ReadOnlySpan<byte> error)
+    {
+        foreach (var code in CodesOfNotExecuted)
+        {
+            if (error.StartsWith(code))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether the slot is another shard's.</summary>
+    public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
+
+    /// <summary>Whether a node has executed nothing because it is not the master, or not yet. Goes by the node's own words: a script that has done its work may return the same code.</summary>
+    public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
+        error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
+        || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
+        || error.StartsWith("-TRYAGAIN This slot has just come "u8) || error.StartsWith("-TRYAGAIN This node has not heard "u8);
+
+    /// <summary>Whether the same request may succeed in a moment.</summary>
+    public static bool IsTransient(string error) => error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN";
 }

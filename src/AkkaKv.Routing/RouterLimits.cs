@@ -1,16 +1,23 @@
 namespace AkkaKv.Routing;
 
-/// <summary>Bounds on what a router keeps for one client while there is no master.</summary>
-/// <param name="ParkTimeoutMs">How long a request waits for a master before it is answered with an error.</param>
-/// <param name="ParkBytesMax">How many bytes of requests wait; beyond that nothing more is read from the client.</param>
-/// <param name="DrainTimeoutMs">How long a master that was replaced may take to answer what it was sent before.</param>
-/// <param name="HandoverTimeoutMs">How long requests are kept for the successor of a master that gives its role away; then it has kept it.</param>
-/// <param name="RefusedBytesMax">How many bytes of unanswered requests are kept, in case that the master turns out to be one no longer.</param>
-public sealed record RouterLimits(long ParkTimeoutMs, long ParkBytesMax, long DrainTimeoutMs, long HandoverTimeoutMs, long RefusedBytesMax)
+/// <summary>How long a router waits, and how much it keeps.</summary>
+public sealed record RouterLimits
 {
-    /// <summary>5 s, 1 MiB, 250 ms, 1.5 s and 256 KiB.</summary>
-    public static RouterLimits Default { get; } = new(5_000, 1024 * 1024, 250, 1_500, 256 * 1024);
+    /// <summary>How long a request waits for a master before it gets an error.</summary>
+    public long ParkTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>So many plain requests in a row the master has to accept on a client's own connection before the client shares another one.</summary>
-    public int ShareAfter { get; init; } = 100;
+    /// <summary>With this many bytes of unanswered requests, nothing more is read from a client that reads its replies.</summary>
+    public long ParkBytesMax { get; init; } = 1024 * 1024;
+
+    /// <summary>A client for which the router holds more bytes is disconnected.</summary>
+    public long ClientBytesMax { get; init; } = 2L * 1024 * 1024 * 1024;
+
+    /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
+    public long TotalBytesMax { get; init; } = 4L * 1024 * 1024 * 1024;
+
+    /// <summary>How long a replaced master may take to answer what it was sent.</summary>
+    public long DrainTimeoutMs { get; init; } = 250;
+
+    /// <summary>The same for a master that has announced a handover, and how long requests wait for its successor.</summary>
+    public long HandoverTimeoutMs { get; init; } = 1_500;
 }

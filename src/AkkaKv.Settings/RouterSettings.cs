@@ -36,6 +36,15 @@ public sealed record RouterSettings
     /// <summary>Bytes of one client's requests that wait; beyond that nothing more is read from it.</summary>
     public required long ParkBytes { get; init; }
 
+    /// <summary>A client for which the router holds more bytes is disconnected.</summary>
+    public long ClientBytes { get; init; } = 2L << 30;
+
+    /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
+    public long MaxBytes { get; init; } = 4L << 30;
+
+    /// <summary>How long a router that is told to stop waits for its clients' requests.</summary>
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     internal static RouterSettings Read(SettingsReader reader)
     {
         const string At = "akkakv.router";
@@ -50,6 +59,9 @@ public sealed record RouterSettings
             MaxClients = reader.Whole($"{At}.max-clients", 1, 1_000_000),
             ParkTimeout = reader.Duration($"{At}.park-timeout", TimeSpan.Zero, TimeSpan.FromHours(1)),
             ParkBytes = reader.Bytes($"{At}.park-bytes", 16 << 10, 1L << 30),
+            ClientBytes = reader.Bytes($"{At}.client-bytes", 1 << 20, long.MaxValue),
+            MaxBytes = reader.Bytes($"{At}.max-bytes", 1 << 20, long.MaxValue),
+            DrainTimeout = reader.Duration($"{At}.drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(1)),
         };
     }
 }

@@ -163,7 +163,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         }
 
         var maxClients = OpenFileLimit.FitAtStart(context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
-        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards), "router");
+        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
 

@@ -25,10 +25,11 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     /// <param name="settings">Its settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="hasShards">Whether several masters share the keys; the cluster tells the node which.</param>
-    public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards)
+    /// <param name="secret">The cluster's secret; empty if it has none.</param>
+    public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, string secret)
     {
         _masterName = settings.MasterName;
-        _router = new RouterCore(settings, tls, hasShards, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog());
+        _router = new RouterCore(settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog());
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
         Receive<HostsCompared>(_router.OnHostsCompared);
@@ -46,7 +47,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private protected override bool OutlivesDefects => true;
 
     /// <summary>How to make one; see the constructor.</summary>
-    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards = false) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards));
+    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, string secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
 
     /// <inheritdoc/>
     protected override void PreStart()

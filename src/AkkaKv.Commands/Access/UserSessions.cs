@@ -59,6 +59,7 @@ internal static class UserSessions
     /// <summary>A user was removed: its connections end, the one that did it after its reply.</summary>
     public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession current)
     {
+        engine.Routers.UserRemoved(user.Name);
         foreach (ClientSession session in engine.Sessions.All)
         {
             if (session.Account != user)
@@ -70,11 +71,12 @@ internal static class UserSessions
             session.IsAuthenticated = false;
             if (session == current)
             {
+                engine.Routers.Dismiss(session);
                 session.IsClosing = true;
             }
             else
             {
-                engine.Closing.Abort(session, "its user was removed");
+                engine.Closing.Dismiss(session, "its user was removed");
             }
         }
     }
@@ -91,7 +93,7 @@ internal static class UserSessions
         {
             if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayHear(user, subscriptions))
             {
-                engine.Closing.Abort(session, "its user may not listen to one of its channels any more");
+                engine.Closing.Dismiss(session, "its user may not listen to one of its channels any more");
             }
         }
     }

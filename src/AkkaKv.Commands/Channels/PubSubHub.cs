@@ -131,7 +131,7 @@ public sealed class PubSubHub
     internal bool UnsubscribeShard(ClientSession session, ReadOnlySpan<byte> channel) =>
         Remove(_shardChannels, SubscriptionsOf(session).ShardChannels, session, channel);
 
-    /// <summary>A channel of a shard is another shard's from now on: its listeners are told that they listen no longer.</summary>
+    /// <summary>A channel of a shard is another shard's from now on: its listeners are told that they listen no longer. Routers listen at every shard, and go on.</summary>
     internal void EndShardChannel(byte[] channel)
     {
         if (!_shardChannels.TryGetValue(channel, out HashSet<ClientSession>? listeners))
@@ -139,7 +139,7 @@ public sealed class PubSubHub
             return;
         }
 
-        foreach (ClientSession listener in listeners.ToArray())
+        foreach (ClientSession listener in listeners.Where(listener => listener.Router is null).ToArray())
         {
             UnsubscribeShard(listener, channel);
             ReplyWriter reply = listener.Reply;

@@ -207,19 +207,29 @@ internal sealed class SlotCheck(CommandEngine engine)
     private bool IsJudgedLater(ClientSession session, CommandRow row) =>
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
+    /// <summary>A router subscribes to a shard channel at every shard, so that no message is lost when its slot moves.</summary>
+    private static bool ListensEverywhere(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
+
     /// <summary>The slots of a request's keys; of EXEC those of its whole transaction.</summary>
     private SlotSum Sum(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
     {
         var slots = new SlotSum(cluster, session.IsRouted);
         if (row != engine.ExecRow)
         {
-            Add(ref slots, row, request);
+            if (!ListensEverywhere(session, row))
+            {
+                Add(ref slots, row, request);
+            }
+
             return slots;
         }
 
         foreach (QueuedCommand queued in session.Transaction?.Commands ?? [])
         {
-            Add(ref slots, queued.Row, queued.Arguments.View);
+            if (!ListensEverywhere(session, queued.Row))
+            {
+                Add(ref slots, queued.Row, queued.Arguments.View);
+            }
         }
 
         return slots;

@@ -218,6 +218,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>DEBUG SET-DISABLE-DENY-SCRIPTS: whether scripts may call commands that are not allowed in them.</summary>
     public bool AllowsDeniedInScripts { get; set; }
 
+    /// <summary>The secret by which routers prove themselves; empty: none can. No command shows it.</summary>
+    public string ClusterSecret { get; init; } = "";
+
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)
         where T : notnull => setting.Property is { } property ? property.Get(this) : _others.Get(setting);

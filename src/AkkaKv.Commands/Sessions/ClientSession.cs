@@ -58,6 +58,21 @@ public sealed class ClientSession
     /// <summary>Whether a router opened it for a client of its own (CLIENT ROUTED): it wants the master and nobody else.</summary>
     public bool IsRouted { get; internal set; }
 
+    /// <summary>Null unless its router has proved that it knows the cluster's secret.</summary>
+    public RouterLink? Router { get; internal set; }
+
+    /// <summary>What a router must answer to prove that.</summary>
+    internal string? RouterChallenge { get; set; }
+
+    /// <summary>The client's last command as its router has reported it.</summary>
+    internal CommandRow? ReportedCommand { get; set; }
+
+    /// <summary>The client's address as operators see it. <see cref="Address"/> decides about access.</summary>
+    public string ShownAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.Address : Address;
+
+    /// <summary>The address that the client connected to, as operators see it.</summary>
+    public string ShownLocalAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.LocalAddress : LocalAddress;
+
     /// <summary>Whether whoever has it notices a change of roles without being disconnected: routers, and sentinels, which name their connections alike everywhere.</summary>
     public bool FindsMasterItself => IsRouted || IsSentinel;
 

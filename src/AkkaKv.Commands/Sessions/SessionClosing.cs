@@ -39,7 +39,14 @@ public sealed class SessionClosing(CommandEngine engine)
         session.Host.Abort(reason);
     }
 
-    /// <summary>Closes the connections of clients that have been idle for longer than <c>timeout</c>.</summary>
+    /// <summary>Like <see cref="Abort"/>, where the client itself is meant: a router does not connect again for it.</summary>
+    internal void Dismiss(ClientSession session, string reason)
+    {
+        engine.Routers.Dismiss(session);
+        Abort(session, reason);
+    }
+
+    /// <summary>Closes the connections of clients that have been idle for longer than <c>timeout</c>. A router does that for its own clients.</summary>
     internal void CloseIdleClients(long nowMs)
     {
         if (engine.Settings.IdleTimeoutSeconds == 0)
@@ -50,7 +57,7 @@ public sealed class SessionClosing(CommandEngine engine)
         List<ClientSession>? idle = null;
         foreach (ClientSession session in engine.Sessions.InAnyOrder)
         {
-            if (session.Kind == SessionKind.Normal && session.Blocked is null && !session.IsSubscribed
+            if (session.Kind == SessionKind.Normal && session.Blocked is null && session.Router is null && !session.IsSubscribed
                 && nowMs - session.LastInteractionMs > engine.Settings.IdleTimeoutSeconds * 1000L)
             {
                 (idle ??= []).Add(session);

@@ -42,7 +42,7 @@ public sealed class SlowLog
 
         if (!row.Has(CommandFlags.SkipSlowlog))
         {
-            _entries.AddFirst(new SlowLogEntry(_nextId++, nowMs / 1000, microseconds, Shorten(row, request), session.Address, session.Name));
+            _entries.AddFirst(new SlowLogEntry(_nextId++, nowMs / 1000, microseconds, Shorten(row, request), session.ShownAddress, session.Name));
         }
 
         while (_entries.Count > settings.SlowLogMaxLength)

@@ -12,6 +12,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the bits that are set in a string or a range of it.",
             Syntax = "key.key [index{start.int end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]",
             Complexity = "O(N)",
@@ -20,6 +21,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new SearchIndex(1), Find = new KeyRange(0, 1, 0) }],
+            Routing = Route.ByKeys,
             Summary = "Reads, sets and increments integers of any width at any bit offset.",
             Syntax = "key.key [operation(GET=encoding_offset{encoding offset.int}|write{[OVERFLOW=wrap_sat_fail(wrap!WRAP|sat!SAT|fail!FAIL)] write_operation(SET=encoding_offset_value{encoding offset.int value.int}|INCRBY=encoding_offset_increment{encoding offset.int increment.int})})+]",
             Complexity = "O(1)",
@@ -28,6 +30,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Reads integers of any width at any bit offset.",
             Syntax = "key.key [GET=encoding_offset{encoding offset.int}++]",
             Complexity = "O(1)",
@@ -40,6 +43,7 @@ internal static class BitmapRows
                 KeySpec.Range("OW update", 2),
                 KeySpec.Range("RO access", 3, last: -1),
             ],
+            Routing = Route.ByKeys,
             Summary = "Combines strings bit by bit and stores the result.",
             Syntax = "operation destkey.key key.key1+",
             Complexity = "O(N)",
@@ -48,6 +52,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds the first bit that is set or clear.",
             Syntax = "key.key bit.int [index{start.int [end_index{end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]}]",
             Complexity = "O(N)",
@@ -56,6 +61,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns one bit of a string.",
             Syntax = "key.key offset.int",
             Complexity = "O(1)",
@@ -64,6 +70,7 @@ internal static class BitmapRows
         {
             Categories = AclCategories.Bitmap,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets or clears one bit and returns its old value.",
             Syntax = "key.key offset.int value.int",
             Complexity = "O(1)",

@@ -11,39 +11,46 @@ internal static class ClusterRows
         new("asking", 1, "3.0.0", Fast, ClusterCommands.Asking)
         {
             Categories = AclCategories.Connection,
+            Routing = Route.AnyShard,
             Summary = "Allows the next command on a slot that is being imported.",
             Complexity = "O(1)",
         },
         new("cluster", -2, "3.0.0", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Manages hash slots and cluster nodes.",
             Subcommands =
             [
                 new("addslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.AddSlots)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Gives hash slots to this node.",
                     Syntax = "slot.int+",
                     Complexity = "O(N)",
                 },
                 new("addslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.AddSlotRanges)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Gives ranges of hash slots to this node.",
                     Syntax = "start-slot_end-slot{start-slot.int end-slot.int}+",
                     Complexity = "O(N)",
                 },
                 new("bumpepoch", 2, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.BumpEpoch)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Advances the cluster's configuration epoch.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(1)",
                 },
                 new("cancelslotmigrations", 2, "9.0.0", Admin | Stale | NoAsyncLoading, SlotMoveCommands.Cancel)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Ends the moves of slots that this node has begun.",
                     Complexity = "O(1)",
                 },
                 new("count-failure-reports", 3, "3.0.0", Admin | Stale, ClusterCommands.CountFailureReports)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Counts the live failure reports about a node.",
                     Tips = "nondeterministic_output",
                     Syntax = "node-id",
@@ -51,52 +58,61 @@ internal static class ClusterRows
                 },
                 new("countkeysinslot", 3, "3.0.0", Stale, ClusterCommands.CountKeys)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Counts the keys in a hash slot.",
                     Syntax = "slot.int",
                     Complexity = "O(1)",
                 },
                 new("delslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.DeleteSlots)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Takes hash slots from this node.",
                     Syntax = "slot.int+",
                     Complexity = "O(N)",
                 },
                 new("delslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.DeleteSlotRanges)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Takes ranges of hash slots from this node.",
                     Syntax = "start-slot_end-slot{start-slot.int end-slot.int}+",
                     Complexity = "O(N)",
                 },
                 new("delstraykeys", 2, "9.0.0", Admin | NoScript | NoMulti, SlotMoveCommands.DeleteStrayKeys)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Removes the keys that this node holds of other shards' slots, after it has kept its files aside.",
                     Complexity = "O(N) where N is the number of keys of the node",
                 },
                 new("failover", -2, "3.0.0", Admin | Stale | NoAsyncLoading, FailoverCommand.Run)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Makes this replica take over from its master.",
                     Syntax = "[options(force!FORCE|takeover!TAKEOVER)]",
                     Complexity = "O(1)",
                 },
                 new("flushslots", 2, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.FlushSlots)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Takes all hash slots from this node.",
                     Complexity = "O(1)",
                 },
                 new("forget", 3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Forget)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Removes a node from the table of nodes.",
                     Syntax = "node-id",
                     Complexity = "O(1)",
                 },
                 new("gather", 3, "9.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.Gather)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Tells this node of others, and asks it for those that it knows, while a cluster is put together.",
                     Syntax = "nodes",
                     Complexity = "O(N)",
                 },
                 new("getkeysinslot", 4, "3.0.0", Stale, ClusterCommands.GetKeys)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Names keys of a hash slot.",
                     Tips = "nondeterministic_output",
                     Syntax = "slot.int count.int",
@@ -104,75 +120,88 @@ internal static class ClusterRows
                 },
                 new("getslotmigrations", 2, "9.0.0", Admin | Stale, SlotMoveCommands.Show)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Shows the moves of slots that this node has begun.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
                 },
                 new("help", 2, "5.0.0", Loading | Stale, ClusterCommands.Help)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("importslots", 4, "9.0.0", Admin | NoScript | NoMulti, SlotMoveCommands.Import)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Announces the keys of slots that another master of an AkkaKv cluster sends.",
                     Syntax = "stage(start!START|end!END) move-id",
                     Complexity = "O(1)",
                 },
                 new("info", 2, "3.0.0", Stale, ClusterCommands.Info)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Describes the state of the cluster.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(1)",
                 },
                 new("keyslot", 3, "3.0.0", Stale, ClusterCommands.OfKey)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Computes the hash slot of a key.",
                     Syntax = "key",
                     Complexity = "O(N)",
                 },
                 new("leave", 3, "9.0.0", Admin | Stale | NoAsyncLoading, SlotMoveCommands.Leave)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Has this node's shard give all of its slots to the others, or take its share again.",
                     Syntax = "on_off(on!ON|off!OFF)",
                     Complexity = "O(1)",
                 },
                 new("links", 2, "7.0.0", Stale, ClusterCommands.Links)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the links between this node and its peers.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
                 },
                 new("meet", -4, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Meet)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Introduces another node to this one.",
                     Syntax = "ip port.int [cluster_bus_port.int^4.0.0]",
                     Complexity = "O(1)",
                 },
                 new("migrateslots", -7, "9.0.0", Admin | Stale | NoAsyncLoading, SlotMoveCommands.Move)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Moves hash slots with their keys to other nodes.",
                     Syntax = "job{SLOTSRANGE=range{start-slot.int end-slot.int}+ NODE=node-id}+",
                     Complexity = "O(N)",
                 },
                 new("myid", 2, "3.0.0", Stale, ClusterCommands.MyId)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Tells the id of this node.",
                     Complexity = "O(1)",
                 },
                 new("myshardid", 2, "7.2.0", Stale, ClusterCommands.MyShardId)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Tells the id of this node's shard.",
                     Complexity = "O(1)",
                 },
                 new("nodes", 2, "3.0.0", Stale, ClusterCommands.Nodes)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the nodes as this node sees them.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
                 },
                 new("replicas", 3, "5.0.0", Admin | Stale, ClusterCommands.Replicas)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the replicas of a master.",
                     Tips = "nondeterministic_output",
                     Syntax = "node-id",
@@ -180,41 +209,48 @@ internal static class ClusterRows
                 },
                 new("replicate", 3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Replicate)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Makes this node a replica of a master.",
                     Syntax = "node-id",
                     Complexity = "O(1)",
                 },
                 new("reset", -2, "3.0.0", Admin | NoScript | Stale, PlaceCommands.Reset)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Makes this node forget the cluster.",
                     Syntax = "[hard_soft(hard!HARD|soft!SOFT)]",
                     Complexity = "O(N)",
                 },
                 new("saveconfig", 2, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterCommands.SaveConfiguration)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Writes the cluster's state to disk.",
                     Complexity = "O(1)",
                 },
                 new("set-config-epoch", 3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.SetEpoch)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Sets the configuration epoch of a new node.",
                     Syntax = "config-epoch.int",
                     Complexity = "O(1)",
                 },
                 new("setslot", -4, "3.0.0", Admin | Stale | NoAsyncLoading, SetSlotCommand.Run)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Assigns a hash slot or changes its migration state.",
                     Syntax = "slot.int subcommand(IMPORTING=node-id|MIGRATING=node-id|NODE=node-id|stable!STABLE)",
                     Complexity = "O(1)",
                 },
                 new("shards", 2, "7.0.0", Stale, ClusterCommands.Shards)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the shards with their slots and nodes.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
                 },
                 new("slaves", 3, "3.0.0", Admin | Stale, ClusterCommands.Replicas)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the replicas of a master.",
                     Tips = "nondeterministic_output",
                     Syntax = "node-id",
@@ -223,6 +259,7 @@ internal static class ClusterRows
                 },
                 new("slots", 2, "3.0.0", Stale, ClusterCommands.Slots)
                 {
+                    Routing = Route.AnyShard,
                     Summary = "Lists the ranges of hash slots with their nodes.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
@@ -233,12 +270,14 @@ internal static class ClusterRows
         new("readonly", 1, "3.0.0", Loading | Stale | Fast, ClusterCommands.ReadOnly)
         {
             Categories = AclCategories.Connection,
+            Routing = Route.AnyShard,
             Summary = "Allows reads on a cluster replica.",
             Complexity = "O(1)",
         },
         new("readwrite", 1, "3.0.0", Loading | Stale | Fast, ClusterCommands.ReadWrite)
         {
             Categories = AclCategories.Connection,
+            Routing = Route.AnyShard,
             Summary = "Takes back the permission to read on a cluster replica.",
             Complexity = "O(1)",
         },

@@ -71,6 +71,9 @@ public sealed class CommandRow
     /// <summary>Which elements it touches: those of requests that arrived together are loaded at the same time.</summary>
     public TouchedElements Touches { get; init; }
 
+    /// <summary>What a router does with it. Every row of <see cref="CommandTable.Default"/> has a rule.</summary>
+    public RoutingRule? Routing { get; init; }
+
     /// <summary>One sentence for COMMAND DOCS.</summary>
     public required string Summary { get; init; }
 
@@ -152,6 +155,7 @@ public sealed class CommandRow
         Categories = Categories,
         Keys = Keys,
         Touches = Touches,
+        Routing = Routing,
         Summary = Summary,
         Syntax = Syntax,
         Tips = Tips,

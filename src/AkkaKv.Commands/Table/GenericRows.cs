@@ -19,6 +19,7 @@ internal static class GenericRows
                 KeySpec.Range("RO access", 1),
                 KeySpec.Range("OW update", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Copies a value to another key.",
             Syntax = "source.key destination.key1 [DB=destination-db.int] [replace!REPLACE]",
             Complexity = "O(N)",
@@ -27,6 +28,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RM delete", 1, last: -1)],
+            Routing = Route.Split(MergeBy.Sum),
             Summary = "Removes keys.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -36,6 +38,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Serializes the value of a key.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -45,6 +48,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1, last: -1)],
+            Routing = Route.Split(MergeBy.Sum),
             Summary = "Counts how many of the keys exist.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -54,6 +58,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the time to live in seconds.",
             Syntax = "key.key seconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -62,6 +67,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the moment of expiry as Unix time in seconds.",
             Syntax = "key.key unix-time-seconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -70,6 +76,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the moment of expiry as Unix time in seconds.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -77,6 +84,7 @@ internal static class GenericRows
         new("keys", 2, "1.0.0", ReadOnly, EnumerationCommands.Keys)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
+            Routing = Route.AllShards(MergeBy.Elements),
             Summary = "Returns all keys that match a pattern.",
             Tips = "request_policy:all_shards nondeterministic_output_order",
             Syntax = "pattern.pattern",
@@ -90,6 +98,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 3),
                 KeySpec.After("RW access delete incomplete", "KEYS", -2, last: -1),
             ],
+            Routing = Route.ByKeys,
             Summary = "Moves keys to another server.",
             Tips = "nondeterministic_output",
             Syntax = "host port.int key_or_empty_string(key.key|empty_string!) destination-db.int timeout.int [copy!COPY^3.0.0] [replace!REPLACE^3.0.0] [authentication([AUTH=password^4.0.7]|[AUTH2=username_password{username password}^6.0.0])] [KEYS=key.key1^3.0.6+]",
@@ -99,12 +108,14 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Moves a key to another database.",
             Syntax = "key.key db.int",
             Complexity = "O(1)",
         },
         new("object", -2, "2.2.3", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Inspects how values are stored.",
             Subcommands =
             [
@@ -112,6 +123,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Names the internal encoding of a value.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -121,6 +133,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Tells how often a key is used, as a logarithm.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -129,6 +142,7 @@ internal static class GenericRows
                 new("help", 2, "6.2.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Keyspace,
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -136,6 +150,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Tells how many seconds a key has not been used.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -145,6 +160,7 @@ internal static class GenericRows
                 {
                     Categories = AclCategories.Keyspace,
                     Keys = [KeySpec.Range("RO", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Tells how many references a value has.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key",
@@ -156,6 +172,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes the expiry of a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -164,6 +181,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the time to live in milliseconds.",
             Syntax = "key.key milliseconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -172,6 +190,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the moment of expiry as Unix time in milliseconds.",
             Syntax = "key.key unix-time-milliseconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)^7.0.0]",
             Complexity = "O(1)",
@@ -180,6 +199,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the moment of expiry as Unix time in milliseconds.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -188,6 +208,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the remaining time to live in milliseconds.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -196,6 +217,7 @@ internal static class GenericRows
         new("randomkey", 1, "1.0.0", ReadOnly, EnumerationCommands.RandomKey)
         {
             Categories = AclCategories.Keyspace,
+            Routing = Route.AllShards(MergeBy.AnyValue),
             Summary = "Returns some key of the selected database.",
             Tips = "request_policy:all_shards nondeterministic_output",
             Complexity = "O(1)",
@@ -208,6 +230,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("OW update", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Renames a key, replacing the target.",
             Syntax = "key.key newkey.key1",
             Complexity = "O(1)",
@@ -220,6 +243,7 @@ internal static class GenericRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("OW insert", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Renames a key if the target does not exist.",
             Syntax = "key.key newkey.key1",
             Complexity = "O(1)",
@@ -228,6 +252,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
             Keys = [KeySpec.Range("OW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Creates a key from a serialized value.",
             Syntax = "key.key ttl.int serialized-value [replace!REPLACE^3.0.0] [absttl!ABSTTL^5.0.0] [IDLETIME=seconds.int^5.0.0] [FREQ=frequency.int^5.0.0]",
             Complexity = "O(1)",
@@ -235,6 +260,7 @@ internal static class GenericRows
         new("scan", -2, "2.8.0", ReadOnly, EnumerationCommands.Scan)
         {
             Categories = AclCategories.Keyspace,
+            Routing = Route.ByCursor,
             Summary = "Iterates over the keys of the selected database.",
             Tips = "nondeterministic_output request_policy:special",
             Syntax = "cursor.int [MATCH=pattern.pattern] [COUNT=count.int] [TYPE=type^6.0.0]",
@@ -249,6 +275,7 @@ internal static class GenericRows
                 new KeySpec { Flags = "RO access", Begin = new SearchUnknown(), Find = new FindUnknown() },
                 new KeySpec { Flags = "OW update", Begin = new SearchUnknown(), Find = new FindUnknown() },
             ],
+            Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set, or stores the sorted items.",
             Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA] [STORE=destination.key2]",
             Complexity = "O(N+M*log(M))",
@@ -261,6 +288,7 @@ internal static class GenericRows
                 KeySpec.Range("RO access", 1),
                 new KeySpec { Flags = "RO access", Begin = new SearchUnknown(), Find = new FindUnknown() },
             ],
+            Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set.",
             Syntax = "key.key [BY=pattern.pattern1] [LIMIT=offset_count{offset.int count.int}] [GET=pattern.pattern1++] [order(asc!ASC|desc!DESC)] [sorting!ALPHA]",
             Complexity = "O(N+M*log(M))",
@@ -269,6 +297,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1, last: -1)],
+            Routing = Route.Split(MergeBy.Sum),
             Summary = "Counts the keys that exist and renews their access time.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -278,6 +307,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the remaining time to live in seconds.",
             Tips = "nondeterministic_output",
             Syntax = "key.key",
@@ -287,6 +317,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Names the type of the value at a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -295,6 +326,7 @@ internal static class GenericRows
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RM delete", 1, last: -1)],
+            Routing = Route.Split(MergeBy.Sum),
             Summary = "Removes keys; their memory is freed later.",
             Tips = "request_policy:multi_shard response_policy:agg_sum",
             Syntax = "key.key+",
@@ -303,6 +335,7 @@ internal static class GenericRows
         new("wait", 3, "3.0.0", NoScript, ReplicationCommands.Wait)
         {
             Categories = AclCategories.Connection,
+            Routing = Route.WrittenShards,
             Summary = "Waits until replicas have acknowledged the writes of this connection.",
             Tips = "request_policy:all_shards response_policy:agg_min",
             Syntax = "numreplicas.int timeout.int",
@@ -311,6 +344,7 @@ internal static class GenericRows
         new("waitaof", 4, "7.2.0", NoScript, ReplicationCommands.WaitAof)
         {
             Categories = AclCategories.Connection,
+            Routing = Route.WrittenShards,
             Summary = "Waits until the disks of this server and of replicas have the writes of this connection.",
             Syntax = "numlocal.int numreplicas.int timeout.int",
             Complexity = "O(1)",

@@ -12,6 +12,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds members with their positions.",
             Syntax = "key.key [condition(nx!NX|xx!XX)^6.2.0] [change!CH^6.2.0] longitude_latitude_member{longitude.double latitude.double member}+",
             Complexity = "O(log(N))",
@@ -20,6 +21,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Computes the distance between two members.",
             Syntax = "key.key member1 member2 [unit(m!M|km!KM|ft!FT|mi!MI)]",
             Complexity = "O(log(N))",
@@ -28,6 +30,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the geohashes of members.",
             Syntax = "key.key member+",
             Complexity = "O(log(N))",
@@ -36,6 +39,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the positions of members.",
             Syntax = "key.key member+",
             Complexity = "O(N)",
@@ -49,6 +53,7 @@ internal static class GeoRows
                 KeySpec.After("OW update", "STORE", 6),
                 KeySpec.After("OW update", "STOREDIST", 6),
             ],
+            Routing = Route.ByKeys,
             Summary = "Finds members around a position, or stores them.",
             Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
             Complexity = "O(N+log(M))",
@@ -58,6 +63,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds members around a position.",
             Syntax = "key.key longitude.double latitude.double radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY^6.2.0]}] [order(asc!ASC|desc!DESC)]",
             Complexity = "O(N+log(M))",
@@ -72,6 +78,7 @@ internal static class GeoRows
                 KeySpec.After("OW update", "STORE", 5),
                 KeySpec.After("OW update", "STOREDIST", 5),
             ],
+            Routing = Route.ByKeys,
             Summary = "Finds members around another member, or stores them.",
             Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)] [STORE=key.key1] [STOREDIST=key.key2]",
             Complexity = "O(N+log(M))",
@@ -81,6 +88,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds members around another member.",
             Syntax = "key.key member radius.double unit(m!M|km!KM|ft!FT|mi!MI) [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH] [count{COUNT=count.int [any!ANY]}] [order(asc!ASC|desc!DESC)]",
             Complexity = "O(N+log(M))",
@@ -90,6 +98,7 @@ internal static class GeoRows
         {
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds members inside a circle or box.",
             Syntax = "key.key from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double}) by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH]",
             Complexity = "O(N+log(M))",
@@ -102,6 +111,7 @@ internal static class GeoRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Range("RO access", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Stores the members found inside a circle or box.",
             Syntax = "destination.key source.key1 from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double}) by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [storedist!STOREDIST]",
             Complexity = "O(N+log(M))",

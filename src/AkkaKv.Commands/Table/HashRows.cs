@@ -13,6 +13,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes fields; a hash without fields is removed.",
             Syntax = "key.key field+",
             Complexity = "O(N)",
@@ -22,6 +23,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Says whether a field exists.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -30,6 +32,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the time to live of fields in seconds.",
             Syntax = "key.key seconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -38,6 +41,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the moment at which fields expire as Unix time in seconds.",
             Syntax = "key.key unix-time-seconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -46,6 +50,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells when fields expire as Unix time in seconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -55,6 +60,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the value of a field.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -63,6 +69,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns all fields and their values.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",
@@ -73,6 +80,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds to the integer in a field.",
             Syntax = "key.key field increment.int",
             Complexity = "O(1)",
@@ -82,6 +90,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds to the number in a field.",
             Syntax = "key.key field increment.double",
             Complexity = "O(1)",
@@ -90,6 +99,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns all fields.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",
@@ -99,6 +109,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the fields.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -107,6 +118,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the values of several fields.",
             Syntax = "key.key field+",
             Complexity = "O(N)",
@@ -115,6 +127,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets several fields.",
             Syntax = "key.key field_value{field value}+",
             Complexity = "O(N)",
@@ -124,6 +137,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes the expiry of fields away.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -132,6 +146,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the time to live of fields in milliseconds.",
             Syntax = "key.key milliseconds.int [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -140,6 +155,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the moment at which fields expire as Unix time in milliseconds.",
             Syntax = "key.key unix-time-milliseconds.time [condition(nx!NX|xx!XX|gt!GT|lt!LT)] FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -148,6 +164,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells when fields expire as Unix time in milliseconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -156,6 +173,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the time to live of fields in milliseconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -164,6 +182,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns random fields.",
             Tips = "nondeterministic_output",
             Syntax = "key.key [options{count.int [withvalues!WITHVALUES]}]",
@@ -173,6 +192,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Iterates over fields and values.",
             Tips = "nondeterministic_output",
             Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int]",
@@ -183,6 +203,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets fields and counts the new ones.",
             Syntax = "key.key field_value{field value}+",
             Complexity = "O(1)",
@@ -192,6 +213,7 @@ internal static class HashRows
             Categories = AclCategories.Hash,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets a field that does not exist yet.",
             Syntax = "key.key field value",
             Complexity = "O(1)",
@@ -200,6 +222,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the length of a field's value.",
             Syntax = "key.key field",
             Complexity = "O(1)",
@@ -208,6 +231,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the time to live of fields in seconds.",
             Syntax = "key.key FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
@@ -216,6 +240,7 @@ internal static class HashRows
         {
             Categories = AclCategories.Hash,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns all values.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key",

@@ -16,6 +16,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Moves an item from one list to another, waiting for one if there is none.",
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT) timeout.double",
             Complexity = "O(1)",
@@ -24,6 +25,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Counted("RW access delete", 2, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes items from the first list that has any, waiting if none has.",
             Syntax = "timeout.double numkeys.int key.key+ where(left!LEFT|right!RIGHT) [COUNT=count.int]",
             Complexity = "O(N+M)",
@@ -32,6 +34,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
+            Routing = Route.ByKeys,
             Summary = "Takes the first item of the first list that has one, waiting if none has.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(N)",
@@ -40,6 +43,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
+            Routing = Route.ByKeys,
             Summary = "Takes the last item of the first list that has one, waiting if none has.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(N)",
@@ -52,6 +56,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Moves the last item of one list to the front of another, waiting for one.",
             Syntax = "source.key destination.key1 timeout.double",
             Complexity = "O(1)",
@@ -61,6 +66,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the item at an index.",
             Syntax = "key.key index.int",
             Complexity = "O(N)",
@@ -69,6 +75,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Inserts an item before or after another.",
             Syntax = "key.key where(before!BEFORE|after!AFTER) pivot element",
             Complexity = "O(N)",
@@ -77,6 +84,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the length of a list.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -89,6 +97,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Moves an item from one list to another and returns it.",
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT)",
             Complexity = "O(1)",
@@ -97,6 +106,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Counted("RW access delete", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes items from the first list that has any.",
             Syntax = "numkeys.int key.key+ where(left!LEFT|right!RIGHT) [COUNT=count.int]",
             Complexity = "O(N+M)",
@@ -105,6 +115,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes items from the front.",
             Syntax = "key.key [count.int^6.2.0]",
             Complexity = "O(N)",
@@ -113,6 +124,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds the index of an item.",
             Syntax = "key.key element [RANK=rank.int] [COUNT=num-matches.int] [MAXLEN=len.int]",
             Complexity = "O(N)",
@@ -121,6 +133,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds items at the front.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -129,6 +142,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds items at the front of an existing list.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -137,6 +151,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns a range of items.",
             Syntax = "key.key start.int stop.int",
             Complexity = "O(S+N)",
@@ -145,6 +160,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes items equal to a value.",
             Syntax = "key.key count.int element",
             Complexity = "O(N+M)",
@@ -153,6 +169,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Replaces the item at an index.",
             Syntax = "key.key index.int element",
             Complexity = "O(N)",
@@ -161,6 +178,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Keeps only a range of items.",
             Syntax = "key.key start.int stop.int",
             Complexity = "O(N)",
@@ -169,6 +187,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes items from the end.",
             Syntax = "key.key [count.int^6.2.0]",
             Complexity = "O(N)",
@@ -181,6 +200,7 @@ internal static class ListRows
                 KeySpec.Range("RW access delete", 1),
                 KeySpec.Range("RW insert", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Moves the last item of one list to the front of another.",
             Syntax = "source.key destination.key1",
             Complexity = "O(1)",
@@ -190,6 +210,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds items at the end.",
             Syntax = "key.key element+",
             Complexity = "O(1)",
@@ -198,6 +219,7 @@ internal static class ListRows
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds items at the end of an existing list.",
             Syntax = "key.key element+",
             Complexity = "O(1)",

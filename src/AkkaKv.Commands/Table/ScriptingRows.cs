@@ -13,6 +13,7 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchIndex(2), Find = new KeyCount(0, 1, 1) }],
+            Routing = Route.ByKeys.And(RouterAction.DefineScript),
             Summary = "Runs a script.",
             Syntax = "script numkeys.int [key.key+] [arg+]",
         },
@@ -20,6 +21,7 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [new KeySpec { Flags = "RO access", Begin = new SearchIndex(2), Find = new KeyCount(0, 1, 1) }],
+            Routing = Route.ByKeys.And(RouterAction.DefineScript),
             Summary = "Runs a script that only reads.",
             Syntax = "script numkeys.int [key.key+] [arg+]",
         },
@@ -27,6 +29,7 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [KeySpec.Counted("RW access update", 2, 0, 1, 1)],
+            Routing = Route.ByKeys.And(RouterAction.NameScript),
             Summary = "Runs a script known by its digest.",
             Syntax = "sha1 numkeys.int [key.key+] [arg+]",
         },
@@ -34,6 +37,7 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [KeySpec.Counted("RO access", 2, 0, 1, 1)],
+            Routing = Route.ByKeys.And(RouterAction.NameScript),
             Summary = "Runs a script known by its digest that only reads.",
             Syntax = "sha1 numkeys.int [key.key+] [arg+]",
         },
@@ -41,6 +45,7 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchIndex(2), Find = new KeyCount(0, 1, 1) }],
+            Routing = Route.ByKeys,
             Summary = "Calls a function.",
             Syntax = "function numkeys.int [key.key+] [arg+]",
         },
@@ -48,17 +53,20 @@ internal static class ScriptingRows
         {
             Categories = AclCategories.Scripting,
             Keys = [new KeySpec { Flags = "RO access", Begin = new SearchIndex(2), Find = new KeyCount(0, 1, 1) }],
+            Routing = Route.ByKeys,
             Summary = "Calls a function that only reads.",
             Syntax = "function numkeys.int [key.key+] [arg+]",
         },
         new("function", -2, "7.0.0", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Manages libraries of functions.",
             Subcommands =
             [
                 new("delete", 3, "7.0.0", Write | NoScript, FunctionCommands.Delete)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.ChangeAll,
                     Summary = "Removes a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "library-name",
@@ -67,12 +75,14 @@ internal static class ScriptingRows
                 new("dump", 2, "7.0.0", NoScript, FunctionCommands.Dump)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Serializes all libraries.",
                     Complexity = "O(N)",
                 },
                 new("flush", -2, "7.0.0", Write | NoScript, FunctionCommands.Flush)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.ChangeAll,
                     Summary = "Removes all libraries.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "[async(async!ASYNC|sync!SYNC)]",
@@ -81,12 +91,14 @@ internal static class ScriptingRows
                 new("help", 2, "7.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("kill", 2, "7.0.0", NoScript | AllowBusy, FunctionCommands.Kill)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.LiveShards(MergeBy.OneSucceeds),
                     Summary = "Stops the function that is running.",
                     Tips = "request_policy:all_shards response_policy:one_succeeded",
                     Complexity = "O(1)",
@@ -94,6 +106,7 @@ internal static class ScriptingRows
                 new("list", -2, "7.0.0", NoScript, FunctionCommands.List)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Describes the libraries.",
                     Tips = "nondeterministic_output_order",
                     Syntax = "[LIBRARYNAME=library-name-pattern] [withcode!WITHCODE]",
@@ -102,6 +115,7 @@ internal static class ScriptingRows
                 new("load", -3, "7.0.0", Write | DenyOom | NoScript | MayReplicate, FunctionCommands.Load)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.ChangeAll,
                     Summary = "Adds a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "[replace!REPLACE] function-code",
@@ -110,6 +124,7 @@ internal static class ScriptingRows
                 new("restore", -3, "7.0.0", Write | DenyOom | NoScript, FunctionCommands.Restore)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.ChangeAll,
                     Summary = "Adds serialized libraries.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "serialized-value [policy(flush!FLUSH|append!APPEND|replace!REPLACE)]",
@@ -118,6 +133,7 @@ internal static class ScriptingRows
                 new("stats", 2, "7.0.0", NoScript | AllowBusy, FunctionCommands.Statistics)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Describes the running function and the engines.",
                     Tips = "nondeterministic_output request_policy:all_shards response_policy:special",
                     Complexity = "O(1)",
@@ -126,12 +142,14 @@ internal static class ScriptingRows
         },
         new("script", -2, "2.6.0", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Manages cached scripts.",
             Subcommands =
             [
                 new("debug", 3, "3.2.0", NoScript, ScriptCommands.Debug)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Chooses how scripts are debugged.",
                     Syntax = "mode(yes!YES|sync!SYNC|no!NO)",
                     Complexity = "O(1)",
@@ -139,6 +157,7 @@ internal static class ScriptingRows
                 new("exists", -3, "2.6.0", NoScript, ScriptCommands.Exists)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.LiveShards(MergeBy.Minimum).And(RouterAction.NameScript),
                     Summary = "Says which digests are cached.",
                     Tips = "request_policy:all_shards response_policy:agg_logical_and",
                     Syntax = "sha1+",
@@ -147,6 +166,7 @@ internal static class ScriptingRows
                 new("flush", -2, "2.6.0", NoScript, ScriptCommands.Flush)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.ChangeAll.And(RouterAction.FlushScripts),
                     Summary = "Forgets all cached scripts.",
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",
                     Syntax = "[async(async!ASYNC|sync!SYNC)^6.2.0]",
@@ -155,12 +175,14 @@ internal static class ScriptingRows
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
                 new("kill", 2, "2.6.0", NoScript | AllowBusy, ScriptCommands.Kill)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.LiveShards(MergeBy.OneSucceeds),
                     Summary = "Stops the script that is running.",
                     Tips = "request_policy:all_shards response_policy:one_succeeded",
                     Complexity = "O(1)",
@@ -168,6 +190,7 @@ internal static class ScriptingRows
                 new("load", 3, "2.6.0", NoScript | Stale, ScriptCommands.Load)
                 {
                     Categories = AclCategories.Scripting,
+                    Routing = Route.LiveShards(MergeBy.First).And(RouterAction.DefineScript),
                     Summary = "Caches a script.",
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",
                     Syntax = "script",

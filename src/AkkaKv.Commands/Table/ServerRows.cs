@@ -10,11 +10,13 @@ internal static class ServerRows
     [
         new("bgrewriteaof", 1, "1.0.0", Admin | NoScript | NoAsyncLoading, ProcessCommands.RewriteAof)
         {
+            Routing = Route.ChangeAll,
             Summary = "Rewrites the append-only file in the background.",
             Complexity = "O(1)",
         },
         new("bgsave", -1, "1.0.0", Admin | NoScript | NoAsyncLoading, ProcessCommands.SaveInBackground)
         {
+            Routing = Route.ChangeAll,
             Summary = "Saves the data set in the background.",
             Syntax = "[schedule!SCHEDULE^3.2.2]",
             Complexity = "O(1)",
@@ -22,6 +24,7 @@ internal static class ServerRows
         new("flushall", -1, "1.0.0", Write, DataSetCommands.FlushAll)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
             Summary = "Removes all keys of all databases.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",
@@ -30,6 +33,7 @@ internal static class ServerRows
         new("flushdb", -1, "1.0.0", Write, DataSetCommands.FlushDatabase)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
             Summary = "Removes all keys of the selected database.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",
@@ -38,17 +42,20 @@ internal static class ServerRows
         new("lastsave", 1, "1.0.0", Loading | Stale | Fast, ProcessCommands.LastSave)
         {
             Categories = AclCategories.Admin | AclCategories.Dangerous,
+            Routing = Route.AllShards(MergeBy.Minimum),
             Summary = "Tells when the data set was last saved.",
             Tips = "nondeterministic_output",
             Complexity = "O(1)",
         },
         new("save", 1, "1.0.0", Admin | NoScript | NoAsyncLoading | NoMulti, ProcessCommands.Save)
         {
+            Routing = Route.ChangeAll,
             Summary = "Saves the data set while nothing else runs.",
             Complexity = "O(N)",
         },
         new("shutdown", -1, "1.0.0", Admin | NoScript | Loading | Stale | NoMulti | AllowBusy, ProcessCommands.Shutdown)
         {
+            Routing = Route.OneServerOnly,
             Summary = "Ends the server.",
             Syntax = "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0]",
             Complexity = "O(N)",
@@ -56,6 +63,7 @@ internal static class ServerRows
         new("swapdb", 3, "4.0.0", Write | Fast, DataSetCommands.SwapDatabases)
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
             Summary = "Exchanges two databases.",
             Syntax = "index1.int index2.int",
             Complexity = "O(N)",

@@ -12,6 +12,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RW access delete", 2, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes members from the first sorted set that has any, waiting if none has.",
             Syntax = "timeout.double numkeys.int key.key+ where(min!MIN|max!MAX) [COUNT=count.int]",
             Complexity = "O(K)",
@@ -20,6 +21,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
+            Routing = Route.ByKeys,
             Summary = "Takes the member with the highest score, waiting if there is none.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(log(N))",
@@ -28,6 +30,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RW access delete", 1, last: -2)],
+            Routing = Route.ByKeys,
             Summary = "Takes the member with the lowest score, waiting if there is none.",
             Syntax = "key.key+ timeout.double",
             Complexity = "O(log(N))",
@@ -37,6 +40,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.NamedLast,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds members with scores, or changes scores.",
             Syntax = "key.key [condition(nx!NX|xx!XX)^3.0.2] [comparison(gt!GT|lt!LT)^6.2.0] [change!CH^3.0.2] [increment!INCR^3.0.2] score_member{score.double member}+",
             Complexity = "O(log(N))",
@@ -45,6 +49,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the members of a sorted set.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -53,6 +58,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the members within a range of scores.",
             Syntax = "key.key min.double max.double",
             Complexity = "O(log(N))",
@@ -61,6 +67,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Computes the difference of sorted sets.",
             Syntax = "numkeys.int key.key+ [withscores!WITHSCORES]",
             Complexity = "O(L + (N-K)log(N))",
@@ -73,6 +80,7 @@ internal static class SortedSetRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Counted("RO access", 2, 0, 1, 1),
             ],
+            Routing = Route.ByKeys,
             Summary = "Stores the difference of sorted sets.",
             Syntax = "destination.key numkeys.int key.key1+",
             Complexity = "O(L + (N-K)log(N))",
@@ -82,6 +90,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.NamedLast,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds to the score of a member.",
             Syntax = "key.key increment.int member",
             Complexity = "O(log(N))",
@@ -90,6 +99,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Computes the intersection of sorted sets.",
             Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)] [withscores!WITHSCORES]",
             Complexity = "O(N*K)",
@@ -98,6 +108,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the members of the intersection of sorted sets.",
             Syntax = "numkeys.int key.key+ [LIMIT=limit.int]",
             Complexity = "O(N*K)",
@@ -110,6 +121,7 @@ internal static class SortedSetRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Counted("RO access", 2, 0, 1, 1),
             ],
+            Routing = Route.ByKeys,
             Summary = "Stores the intersection of sorted sets.",
             Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)]",
             Complexity = "O(N*K)",
@@ -118,6 +130,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the members within a lexicographical range.",
             Syntax = "key.key min max",
             Complexity = "O(log(N))",
@@ -126,6 +139,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RW access delete", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes members from the first sorted set that has any.",
             Syntax = "numkeys.int key.key+ where(min!MIN|max!MAX) [COUNT=count.int]",
             Complexity = "O(K)",
@@ -134,6 +148,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the scores of several members.",
             Syntax = "key.key member+",
             Complexity = "O(N)",
@@ -143,6 +158,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Highest,
             Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes the members with the highest scores.",
             Syntax = "key.key [count.int]",
             Complexity = "O(log(N)*M)",
@@ -152,6 +168,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Lowest,
             Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes the members with the lowest scores.",
             Syntax = "key.key [count.int]",
             Complexity = "O(log(N)*M)",
@@ -160,6 +177,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns random members.",
             Tips = "nondeterministic_output",
             Syntax = "key.key [options{count.int [withscores!WITHSCORES]}]",
@@ -169,6 +187,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members by rank, score or name.",
             Syntax = "key.key start stop [sortby(byscore!BYSCORE|bylex!BYLEX)^6.2.0] [rev!REV^6.2.0] [LIMIT=offset_count{offset.int count.int}^6.2.0] [withscores!WITHSCORES]",
             Complexity = "O(log(N)+M)",
@@ -177,6 +196,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members within a lexicographical range.",
             Syntax = "key.key min max [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
@@ -186,6 +206,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members within a range of scores.",
             Syntax = "key.key min.double max.double [withscores!WITHSCORES^2.0.0] [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
@@ -199,6 +220,7 @@ internal static class SortedSetRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Range("RO access", 2),
             ],
+            Routing = Route.ByKeys,
             Summary = "Stores members chosen by rank, score or name.",
             Syntax = "dst.key src.key1 min max [sortby(byscore!BYSCORE|bylex!BYLEX)] [rev!REV] [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
@@ -208,6 +230,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the rank of a member, lowest score first.",
             Syntax = "key.key member",
             Complexity = "O(log(N))",
@@ -217,6 +240,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes members.",
             Syntax = "key.key member+",
             Complexity = "O(M*log(N))",
@@ -225,6 +249,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes members within a lexicographical range.",
             Syntax = "key.key min max",
             Complexity = "O(log(N)+M)",
@@ -233,6 +258,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes members within a range of ranks.",
             Syntax = "key.key start.int stop.int",
             Complexity = "O(log(N)+M)",
@@ -241,6 +267,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes members within a range of scores.",
             Syntax = "key.key min.double max.double",
             Complexity = "O(log(N)+M)",
@@ -249,6 +276,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members by rank, highest score first.",
             Syntax = "key.key start.int stop.int [withscores!WITHSCORES]",
             Complexity = "O(log(N)+M)",
@@ -258,6 +286,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members within a lexicographical range in reverse.",
             Syntax = "key.key max min [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
@@ -267,6 +296,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns members within a range of scores, highest first.",
             Syntax = "key.key max.double min.double [withscores!WITHSCORES] [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
@@ -277,6 +307,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the rank of a member, highest score first.",
             Syntax = "key.key member",
             Complexity = "O(log(N))",
@@ -285,6 +316,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Iterates over members and scores.",
             Tips = "nondeterministic_output",
             Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int]",
@@ -295,6 +327,7 @@ internal static class SortedSetRows
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the score of a member.",
             Syntax = "key.key member",
             Complexity = "O(1)",
@@ -303,6 +336,7 @@ internal static class SortedSetRows
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = Route.ByKeys,
             Summary = "Computes the union of sorted sets.",
             Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)] [withscores!WITHSCORES]",
             Complexity = "O(N)",
@@ -315,6 +349,7 @@ internal static class SortedSetRows
                 KeySpec.Range("OW update", 1),
                 KeySpec.Counted("RO access", 2, 0, 1, 1),
             ],
+            Routing = Route.ByKeys,
             Summary = "Stores the union of sorted sets.",
             Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)]",
             Complexity = "O(N)",

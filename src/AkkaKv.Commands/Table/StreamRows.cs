@@ -13,6 +13,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Marks entries as handled by a consumer group.",
             Syntax = "key.key group id+",
             Complexity = "O(1)",
@@ -21,6 +22,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [new KeySpec { Flags = "RW update", Begin = new SearchIndex(1), Find = new KeyRange(0, 1, 0) }],
+            Routing = Route.ByKeys,
             Summary = "Appends an entry to a stream.",
             Tips = "nondeterministic_output",
             Syntax = "key.key [nomkstream!NOMKSTREAM^6.2.0] [trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}] id_or_auto(auto_id!*|id) field_value{field value}+",
@@ -30,6 +32,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes over entries that were pending too long.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group consumer min-idle-time start [COUNT=count.int] [justid!JUSTID]",
@@ -39,6 +42,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Takes over pending entries.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group consumer min-idle-time id+ [IDLE=ms.int] [TIME=unix-time-milliseconds.time] [RETRYCOUNT=count.int] [force!FORCE] [justid!JUSTID] [LASTID=id]",
@@ -48,12 +52,14 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes entries.",
             Syntax = "key.key id+",
             Complexity = "O(1)",
         },
         new("xgroup", -2, "5.0.0", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Manages consumer groups.",
             Subcommands =
             [
@@ -61,6 +67,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW insert", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Creates a group.",
                     Syntax = "key.key groupname id(id|new_id!$) [mkstream!MKSTREAM] [ENTRIESREAD=entries_read.int]",
                     Complexity = "O(1)",
@@ -69,6 +76,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW insert", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Creates a consumer.",
                     Syntax = "key.key groupname consumername",
                     Complexity = "O(1)",
@@ -77,6 +85,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW delete", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Removes a consumer.",
                     Syntax = "key.key groupname consumername",
                     Complexity = "O(1)",
@@ -85,6 +94,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW delete", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Removes a group.",
                     Syntax = "key.key groupname",
                     Complexity = "O(N)",
@@ -92,6 +102,7 @@ internal static class StreamRows
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Stream,
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -99,6 +110,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RW update", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Sets the last entry that was delivered to a group.",
                     Syntax = "key.key groupname id(id|new_id!$) [ENTRIESREAD=entries_read.int]",
                     Complexity = "O(1)",
@@ -107,6 +119,7 @@ internal static class StreamRows
         },
         new("xinfo", -2, "5.0.0", None)
         {
+            Routing = Route.AnyShard,
             Summary = "Inspects streams.",
             Subcommands =
             [
@@ -114,6 +127,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Describes the consumers of a group.",
                     Tips = "nondeterministic_output",
                     Syntax = "key.key groupname",
@@ -123,6 +137,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Describes the groups of a stream.",
                     Syntax = "key.key",
                     Complexity = "O(1)",
@@ -130,6 +145,7 @@ internal static class StreamRows
                 new("help", 2, "5.0.0", Loading | Stale, HelpCommand.Run)
                 {
                     Categories = AclCategories.Stream,
+                    Routing = Route.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
@@ -137,6 +153,7 @@ internal static class StreamRows
                 {
                     Categories = AclCategories.Stream,
                     Keys = [KeySpec.Range("RO access", 2)],
+                    Routing = Route.ByKeys,
                     Summary = "Describes a stream.",
                     Syntax = "key.key [FULL=full{[COUNT=count.int]}]",
                     Complexity = "O(1)",
@@ -147,6 +164,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Counts the entries of a stream.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -155,6 +173,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Describes entries that were delivered but not acknowledged.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group [filters{[IDLE=min-idle-time.int^6.2.0] start end count.int [consumer]}]",
@@ -164,6 +183,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the entries between two ids.",
             Syntax = "key.key start end [COUNT=count.int]",
             Complexity = "O(N)",
@@ -172,6 +192,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.After("RO access", "STREAMS", 1, last: -1, limit: 2)],
+            Routing = Route.ByKeys,
             Summary = "Returns new entries of streams, optionally waiting for some.",
             Syntax = "[COUNT=count.int] [BLOCK=milliseconds.int] STREAMS=streams{key.key+ id+}",
             Complexity = "O(N)",
@@ -180,6 +201,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.After("RO access", "STREAMS", 4, last: -1, limit: 2)],
+            Routing = Route.ByKeys,
             Summary = "Returns new or pending entries for a consumer of a group, optionally waiting.",
             Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [noack!NOACK] STREAMS=streams{key.key+ id+}",
             Complexity = "O(M)",
@@ -188,6 +210,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the entries between two ids in reverse.",
             Syntax = "key.key end start [COUNT=count.int]",
             Complexity = "O(N)",
@@ -196,6 +219,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets the last id of a stream.",
             Syntax = "key.key last-id [ENTRIESADDED=entries_added.int^7.0.0] [MAXDELETEDID=max_deleted_entry_id^7.0.0]",
             Complexity = "O(1)",
@@ -204,6 +228,7 @@ internal static class StreamRows
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Removes old entries.",
             Tips = "nondeterministic_output",
             Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}",

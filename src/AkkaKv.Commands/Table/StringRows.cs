@@ -12,6 +12,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Appends bytes to a string; a missing key is created.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -20,6 +21,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Subtracts one from an integer.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -28,6 +30,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Subtracts a number from an integer.",
             Syntax = "key.key decrement.int",
             Complexity = "O(1)",
@@ -36,6 +39,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the string at a key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -44,6 +48,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns the string at a key and removes the key.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -52,6 +57,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchIndex(1), Find = new KeyRange(0, 1, 0) }],
+            Routing = Route.ByKeys,
             Summary = "Returns the string at a key and changes its expiry.",
             Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)]",
             Complexity = "O(1)",
@@ -60,6 +66,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns a part of a string.",
             Syntax = "key.key start.int end.int",
             Complexity = "O(N)",
@@ -68,6 +75,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Replaces the string at a key and returns the old one.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -77,6 +85,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds one to an integer.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -85,6 +94,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds a number to an integer.",
             Syntax = "key.key increment.int",
             Complexity = "O(1)",
@@ -93,6 +103,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Adds a number to a floating-point number.",
             Syntax = "key.key increment.double",
             Complexity = "O(1)",
@@ -101,6 +112,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1, last: 1)],
+            Routing = Route.ByKeys,
             Summary = "Finds the longest common subsequence of two strings.",
             Syntax = "key1.key key2.key [len!LEN] [idx!IDX] [MINMATCHLEN=len.int] [withmatchlen!WITHMATCHLEN]",
             Complexity = "O(N*M)",
@@ -109,6 +121,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1, last: -1)],
+            Routing = Route.Split(MergeBy.Values),
             Summary = "Returns the strings at several keys.",
             Tips = "request_policy:multi_shard",
             Syntax = "key.key+",
@@ -118,6 +131,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1, last: -1, step: 2)],
+            Routing = Route.Split(MergeBy.First),
             Summary = "Sets several strings at once.",
             Tips = "request_policy:multi_shard response_policy:all_succeeded",
             Syntax = "key_value{key.key value}+",
@@ -127,6 +141,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1, last: -1, step: 2)],
+            Routing = Route.ByKeys,
             Summary = "Sets several strings if none of the keys exists.",
             Tips = "request_policy:multi_shard response_policy:agg_min",
             Syntax = "key_value{key.key value}+",
@@ -136,6 +151,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets a string with a time to live in milliseconds.",
             Syntax = "key.key milliseconds.int value",
             Complexity = "O(1)",
@@ -144,6 +160,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new SearchIndex(1), Find = new KeyRange(0, 1, 0) }],
+            Routing = Route.ByKeys,
             Summary = "Sets the string at a key, with conditions and expiry.",
             Syntax = "key.key value [condition(nx!NX|xx!XX)^2.6.12] [get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",
             Complexity = "O(1)",
@@ -152,6 +169,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets a string with a time to live in seconds.",
             Syntax = "key.key seconds.int value",
             Complexity = "O(1)",
@@ -160,6 +178,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1)],
+            Routing = Route.ByKeys,
             Summary = "Sets a string if the key does not exist.",
             Syntax = "key.key value",
             Complexity = "O(1)",
@@ -168,6 +187,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
             Summary = "Overwrites a part of a string.",
             Syntax = "key.key offset.int value",
             Complexity = "O(1)",
@@ -176,6 +196,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO", 1)],
+            Routing = Route.ByKeys,
             Summary = "Tells the length of a string.",
             Syntax = "key.key",
             Complexity = "O(1)",
@@ -184,6 +205,7 @@ internal static class StringRows
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
             Summary = "Returns a part of a string.",
             Syntax = "key.key start.int end.int",
             Complexity = "O(N)",

@@ -39,7 +39,7 @@ internal sealed unsafe class EpollIo : SocketIo
 
     private readonly SafeSocketHandle _handle;
     private readonly ISocketIoOwner _owner;
-    private readonly EpollLoop _loop = EpollLoop.Next();
+    private readonly EpollLoop _loop;
     private int _descriptor = -1;
     private int _state;
     private int _waitsForRoom;
@@ -47,8 +47,9 @@ internal sealed unsafe class EpollIo : SocketIo
     private bool _drained;
     private volatile bool _ending;
 
-    public EpollIo(Socket socket, ISocketIoOwner owner)
+    public EpollIo(Socket socket, ISocketIoOwner owner, int? thread = null)
     {
+        _loop = EpollLoop.Choose(thread);
         _handle = socket.SafeHandle;
         _owner = owner;
     }

@@ -40,8 +40,14 @@ public sealed unsafe class EpollLoop
         Start(new Round(this));
     }
 
-    /// <summary>The loop for the next connection; they take turns.</summary>
-    internal static EpollLoop Next() => All.Value[Interlocked.Increment(ref _last) % (uint)All.Value.Length];
+    /// <summary>How many loops there are: as many as the sockets of .NET have threads. The program sets that.</summary>
+    internal static int Count =>
+        int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0
+            ? given
+            : Math.Max(1, Environment.ProcessorCount / 2);
+
+    /// <summary>The loop for a new connection. Unless one is asked for, they take turns.</summary>
+    internal static EpollLoop Choose(int? preferred) => All.Value[((uint?)preferred ?? Interlocked.Increment(ref _last)) % (uint)All.Value.Length];
 
     /// <summary>For how long a loop has not looked after its sockets, milliseconds: the longest of them. Any thread may ask.</summary>
     public static long LongestRoundMs
@@ -118,13 +124,7 @@ public sealed unsafe class EpollLoop
         }
     }
 
-    private static EpollLoop[] StartAll()
-    {
-        // As many threads as the sockets of .NET have; the program sets it.
-        var setting = Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT");
-        var count = int.TryParse(setting, NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0 ? given : Math.Max(1, Environment.ProcessorCount / 2);
-        return [.. Enumerable.Range(0, count).Select(_ => new EpollLoop())];
-    }
+    private static EpollLoop[] StartAll() => [.. Enumerable.Range(0, Count).Select(_ => new EpollLoop())];
 
     private bool Control(int operation, int descriptor, uint events)
     {

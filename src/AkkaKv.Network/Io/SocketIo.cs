@@ -30,8 +30,9 @@ internal abstract class SocketIo
     /// <param name="socket">The socket.</param>
     /// <param name="owner">Who is told.</param>
     /// <param name="isOutgoing">Whether the socket has connected itself: then .NET watches it already, and a second watch would only cost.</param>
-    public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing) =>
-        LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner) : new EventArgsIo(socket, owner);
+    /// <param name="thread">See <see cref="ConnectedSocket.PreferredThread"/>.</param>
+    public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
+        LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new EventArgsIo(socket, owner);
 
     /// <summary>
     /// Whether everything that has arrived is received, so that the connection has to <see cref="TryWait"/> before it receives again. Always false where a receive

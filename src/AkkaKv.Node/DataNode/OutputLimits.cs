@@ -15,8 +15,8 @@ internal sealed class OutputLimits
     /// <summary>For clients that listen to channels.</summary>
     public ClientOutputLimit PubSub { get; private set; }
 
-    /// <summary>For that client.</summary>
-    public ClientOutputLimit Of(ClientSession session) => session.IsSubscribed ? PubSub : Normal;
+    /// <summary>For that client. A connection that a router's clients share has none, because the router applies them.</summary>
+    public ClientOutputLimit Of(ClientSession session) => session.Router is { Role: RouterLinkRole.Shared } ? default : session.IsSubscribed ? PubSub : Normal;
 
     /// <summary>Takes them again, after a change.</summary>
     public void Read(ServerSettings settings)

@@ -282,7 +282,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     private void CloseForOutput(KeyspaceTurn turn)
     {
-        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.Address}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
+        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
+        turn.Engine.Routers.Dismiss(Session);
         Close();
     }
 

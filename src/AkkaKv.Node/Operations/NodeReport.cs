@@ -56,4 +56,10 @@ public sealed record RouterReport(string MasterName, HostPort? Master, long Conf
 {
     /// <summary>Where it forwards to: one master, or those of all shards.</summary>
     public IReadOnlyList<(string Name, HostPort? Master)> Masters { get; init; } = [(MasterName, Master)];
+
+    /// <summary>Whether it takes clients and has a connection to a master with slots.</summary>
+    public bool IsReady { get; init; }
+
+    /// <summary>Its errors, waiting requests and latencies.</summary>
+    public Routing.RouterStatistics Statistics { get; init; } = new();
 }

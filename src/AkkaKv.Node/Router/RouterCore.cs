@@ -21,36 +21,43 @@ internal sealed class RouterCore
     private readonly IMailbox _self;
     private readonly ILog _log;
     private readonly RouterContext _context;
+    private readonly LoopHost[] _loops;
     private readonly MasterChoice _choice = new();
-
-    /// <summary>Null if there are no shards.</summary>
-    private readonly SharedConnections? _shared;
+    private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
+    private int _clientCount;
+    private uint _accepted;
 
     /// <summary>Creates a router whose ports are still closed.</summary>
     /// <param name="settings">Its settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="hasShards">Whether several masters share the keys.</param>
+    /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">Its machine.</param>
     /// <param name="self">Its actor, which receives <see cref="TicksWanted"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">Its log.</param>
-    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, Machine machine, IMailbox self, ILog log)
+    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, string secret, Machine machine, IMailbox self, ILog log)
     {
-        (_settings, _tls, _self, _log) = (settings, tls, self, log);
-        var limits = RouterLimits.Default with { ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds, ParkBytesMax = settings.ParkBytes };
-        _context = new RouterContext(machine, self, limits, settings.TlsLinks ? tls : null);
-        _shared = hasShards ? new SharedConnections(_context, self) : null;
+        (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
+        _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
+        var limits = new RouterLimits
+        {
+            ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds,
+            ParkBytesMax = settings.ParkBytes,
+            ClientBytesMax = settings.ClientBytes,
+            TotalBytesMax = settings.MaxBytes,
+        };
+        var common = new RouterCommon(limits, secret);
+        _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new LoopHost(_context, common, hasShards, thread))];
     }
 
     /// <summary>The sentinels that are asked for the master. With shards there are none, because the cluster names the masters.</summary>
     public IEnumerable<HostPort> Sentinels => HasShards ? [] : _settings.Sentinels;
 
     /// <summary>The certificates for connections to sentinels and masters; null: without TLS.</summary>
-    public TlsContext? LinkTls => _context.UpstreamTls;
+    public TlsContext? LinkTls => _context.LinkTls;
 
-    private bool HasShards => _shared is not null;
-
-    private KnownMasters Masters => _context.Masters;
+    private bool HasShards { get; }
 
     /// <summary>Opens the ports.</summary>
     /// <exception cref="PortException">A port cannot be opened.</exception>
@@ -63,29 +70,47 @@ internal sealed class RouterCore
         return new Listening(_listener.EndPoints[0]);
     }
 
+    /// <summary>Closes the ports, and each client's connection when its requests are answered. Calls back on the actor when no client is left, or after <c>drain-timeout</c>.</summary>
+    public void Drain(Action done)
+    {
+        _listener?.Dispose();
+        OnEachLoop(loop => loop.Drain());
+        var (clock, isDone) = (_context.Machine.Clock, false);
+        var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
+        new Ticker(_self, RouterLoop.TickInterval, IsWaiting).Request();
+
+        bool IsWaiting()
+        {
+            if (!isDone && (clock.MonotonicMs >= deadlineMs || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
+            {
+                isDone = true;
+                done();
+            }
+
+            return !isDone;
+        }
+    }
+
     /// <summary>Closes the ports and all connections.</summary>
     public void Close()
     {
         _listener?.Dispose();
-        foreach (var client in _context.Clients.ToArray())
-            client.Close();
-        _shared?.Close();
+        OnEachLoop(loop => loop.Close());
     }
 
     /// <summary>The shards or their masters have changed.</summary>
     public void OnShards(ClusterView view)
     {
-        if (_shared is null)
+        if (!HasShards)
             return;
         foreach (var shard in view.Shards)
         {
-            if (Masters.Shards.Find(shard.Name)?.Master.Id != shard.Master.Id)
+            if (_shards.Find(shard.Name)?.Master.Id != shard.Master.Id)
                 _log.Info("Forwarding for {0} to the master {1}, epoch {2}", shard.Name, shard.Master, shard.Epoch);
         }
 
-        Masters.Shards = view;
-        TellMastersMoved();
-        _shared.Keep([.. view.Shards.Select(shard => new MasterAddress(shard.Master.Host, shard.Master.Port, shard.Epoch))]);
+        _shards = view;
+        OnEachLoop(loop => loop.SetShards(view));
     }
 
     /// <summary>A sentinel has named a master.</summary>
@@ -96,7 +121,7 @@ internal sealed class RouterCore
         var named = new MasterAddress(change.Host, change.Port, change.ConfigEpoch);
 
         // Sentinels may call the same node by its name over Akka.Cluster and by its address over RESP.
-        if (Masters.Master is { } known && known != named && known with { Host = named.Host } == named)
+        if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
             _context.Machine.Network.AreSameHost(known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostsCompared(known, named, areSame)));
         else
             Hear(named);
@@ -108,20 +133,21 @@ internal sealed class RouterCore
     /// <summary>A master is about to give up its role.</summary>
     public void OnMasterLeaves(MasterLeaves leaves)
     {
-        if (!HasShards && leaves.MasterName != _settings.MasterName)
-            return;
-        foreach (var client in _context.Clients.ToArray())
-            client.MasterLeaves(leaves.MasterName);
+        if (HasShards || leaves.MasterName == _settings.MasterName)
+            OnEachLoop(loop => loop.MasterLeaves(leaves.MasterName));
     }
 
     /// <summary>The router's state, for operators.</summary>
     public RouterReport Describe()
     {
-        HostPort? address = Masters.Master is { } master ? new HostPort(master.Host, master.Port) : null;
-        var traffic = _context.Traffic;
-        return new(_settings.MasterName, address, Masters.Master?.ConfigEpoch ?? 0, _context.Clients.Count, _settings.MaxClients, traffic.Received, traffic.Sent)
+        HostPort? address = _choice.Current is { } master ? new HostPort(master.Host, master.Port) : null;
+        var (traffic, statistics) = (_context.Traffic, new RouterStatistics());
+        OnEachLoop(loop => loop.AddStatisticsTo(statistics));
+        return new(_settings.MasterName, address, _choice.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients, traffic.Received, traffic.Sent)
         {
-            Masters = HasShards ? MastersOf(Masters.Shards) : [(_settings.MasterName, address)],
+            Masters = HasShards ? MastersOf(_shards) : [(_settings.MasterName, address)],
+            IsReady = _loops.All(host => host.Ask(() => host.Loop.IsReady)),
+            Statistics = statistics,
         };
     }
 
@@ -146,14 +172,14 @@ internal sealed class RouterCore
 
     private void Admit(ConnectedSocket socket)
     {
-        if (_context.Clients.Count >= _settings.MaxClients)
+        if (Volatile.Read(ref _clientCount) >= _settings.MaxClients)
         {
             socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
         }
-        IRoutedClient client = _shared is null ? new RouterClient(socket, _context) : new ShardedClient(socket, _context, _shared);
-        _context.Clients.Add(client);
-        client.StartReceiving();
+
+        _loops[Interlocked.Increment(ref _accepted) % _loops.Length].Accept(socket, ended: () => Interlocked.Decrement(ref _clientCount));
+        Interlocked.Increment(ref _clientCount);
     }
 
     private void Hear(MasterAddress named)
@@ -161,14 +187,13 @@ internal sealed class RouterCore
         if (!_choice.Hear(named, _context.Machine.Clock.MonotonicMs))
             return;
         _log.Info("Forwarding to the master {0}, epoch {1}", new HostPort(named.Host, named.Port), named.ConfigEpoch);
-        Masters.Master = named;
-        TellMastersMoved();
+        OnEachLoop(loop => loop.SetMaster(named));
     }
 
-    private void TellMastersMoved()
+    private void OnEachLoop(Action<RouterLoop> work)
     {
-        foreach (var client in _context.Clients.ToArray())
-            client.MastersMoved();
+        foreach (var host in _loops)
+            host.Run(() => work(host.Loop));
     }
 }
 

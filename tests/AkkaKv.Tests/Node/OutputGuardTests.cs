@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Node.Gateway;
+using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Tests.Node;
 

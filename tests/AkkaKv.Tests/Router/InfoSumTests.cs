@@ -1,4 +1,4 @@
-using AkkaKv.Routing.Shards;
+using AkkaKv.Routing.Merging;
 
 namespace AkkaKv.Tests.Router;
 

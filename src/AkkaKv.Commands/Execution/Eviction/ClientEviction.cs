@@ -45,7 +45,7 @@ internal sealed class ClientEviction(CommandEngine engine)
 
             long own = ClientMemory.Of(session);
             bytes += own;
-            if (!session.IsNoEvict)
+            if (!session.IsNoEvict && session.Router is not { Role: RouterLinkRole.Shared })
             {
                 _clients.Add((own, session));
             }
@@ -72,7 +72,7 @@ internal sealed class ClientEviction(CommandEngine engine)
             excess -= bytes;
             engine.Statistics.EvictedClients++;
             engine.Server.Log(2, $"Evicting client {session.Id} ({session.Address}), which takes {bytes} bytes: maxmemory-clients is exceeded");
-            engine.Closing.Abort(session, "evicted: maxmemory-clients is exceeded");
+            engine.Closing.Dismiss(session, "evicted: maxmemory-clients is exceeded");
         }
     }
 }

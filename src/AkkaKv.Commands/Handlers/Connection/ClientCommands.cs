@@ -57,7 +57,9 @@ internal static class ClientCommands
         }
 
         var text = new StringBuilder();
-        foreach (ClientSession session in sessions)
+
+        // A router shows the line of the shard at which its client waits, in place of the client's usual one.
+        foreach (ClientSession session in sessions.Where(session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default);
             text.Append('\n');

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -21,12 +22,12 @@ internal static class ClientDescription
         long queuedBytes = session.Transaction?.QueuedBytes ?? 0;
         text.Append(
             CultureInfo.InvariantCulture,
-            $"id={session.Id} addr={session.Address} laddr={session.LocalAddress} fd={session.Host.SocketNumber} name={session.Name}"
+            $"id={session.Id} addr={session.ShownAddress} laddr={session.ShownLocalAddress} fd={session.Host.SocketNumber} name={session.Name}"
             + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session)} db={session.DatabaseIndex}"
             + $" sub={session.Subscriptions?.ChannelCount ?? 0} psub={session.Subscriptions?.PatternCount ?? 0} ssub={session.Subscriptions?.ShardChannelCount ?? 0}"
             + $" multi={session.Transaction?.Commands.Count ?? -1} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
             + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent} tot-mem={ClientMemory.Of(session)}"
-            + $" events=r cmd={session.LastCommand?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} resp={session.Reply.RespVersion}"
+            + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} resp={session.Reply.RespVersion}"
             + $" lib-name={session.LibraryName} lib-ver={session.LibraryVersion}");
     }
 
@@ -37,6 +38,12 @@ internal static class ClientDescription
         HeldBack held => held.Request.View.TotalLength,
         _ => running.TotalLength,
     };
+
+    /// <summary>Most requests of a router's client come on other connections.</summary>
+    private static CommandRow? LastCommand(ClientSession session, in Arguments running) =>
+        session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")
+            ? session.ReportedCommand
+            : session.LastCommand;
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;
 

@@ -15,7 +15,7 @@ internal static class ClientKillCommand
         if (args.Count == 3)
         {
             string address = Encoding.UTF8.GetString(args[2]);
-            if (Close(context, session => session.Address == address) == 0)
+            if (Close(context, session => session.ShownAddress == address) == 0)
             {
                 context.Reply.Error("ERR No such client"u8);
             }
@@ -57,7 +57,7 @@ internal static class ClientKillCommand
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
-            if (session.IsClosing || !chosen(session))
+            if (session.IsClosing || !RouterSessions.IsClientTo(context.Session, session) || !chosen(session))
             {
                 continue;
             }
@@ -66,11 +66,12 @@ internal static class ClientKillCommand
             if (session == context.Session)
             {
                 // It still gets the reply.
+                context.Engine.Routers.Dismiss(session);
                 session.IsClosing = true;
             }
             else
             {
-                context.Engine.Closing.Abort(session, "CLIENT KILL");
+                context.Engine.Closing.Dismiss(session, "CLIENT KILL");
             }
         }
 
@@ -140,8 +141,8 @@ internal static class ClientKillCommand
         public bool Matches(ClientSession session, long nowMs) =>
             (_id is null || session.Id == _id)
             && (_type is null || ClientTypes.Of(session) == _type)
-            && (_address is null || session.Address == _address)
-            && (_localAddress is null || session.LocalAddress == _localAddress)
+            && (_address is null || session.ShownAddress == _address)
+            && (_localAddress is null || session.ShownLocalAddress == _localAddress)
             && (_user is null || session.Account == _user)
             && (_ageSecondsMin is null || (nowMs - session.CreatedAtMs) / 1000 >= _ageSecondsMin);
     }

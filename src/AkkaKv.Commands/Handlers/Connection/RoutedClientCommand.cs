@@ -1,16 +1,48 @@
+using System.Security.Cryptography;
+using System.Text;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>
-/// CLIENT ROUTED id: a router opens this connection for a client of its own. The client keeps its number at every master; and it wants the master and nobody else: a replica executes nothing of it, which its
-/// error proves, so that the router can ask the next master.
-/// </summary>
+/// <summary>CLIENT ROUTED: a router introduces a connection. After CHALLENGE and TRUST it may use <see cref="TrustedRouterCommands"/>.</summary>
 internal static class RoutedClientCommand
 {
+    private const int ChallengeBytes = 16;
+
     public static void Run(CommandContext context)
     {
+        // A router keeps its clients from sending this command, but does not know the names of rename-command.
+        if (!context.IsWord(0, "CLIENT"u8))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+        }
+        else if (context.Args.Count == 3 && context.IsWord(2, "CHALLENGE"u8))
+        {
+            Challenge(context);
+        }
+        else if (context.Args.Count == 8 && context.IsWord(2, "TRUST"u8))
+        {
+            Trust(context);
+        }
+        else if (context.Session.Router is not { } link || !TrustedRouterCommands.TryRun(context, link))
+        {
+            Introduce(context);
+        }
+    }
+
+    /// <summary>
+    /// CLIENT ROUTED id. The client keeps its number at every master, and wants the master only: a replica executes nothing for it and says so, and the router asks the next master.
+    /// </summary>
+    private static void Introduce(CommandContext context)
+    {
+        if (context.Args.Count != 3)
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
         if (!DecimalNumber.TryParse(context.Args[2], out long id) || id < 1)
         {
             context.Reply.Error("ERR client-id should be greater than 0"u8);
@@ -20,7 +52,7 @@ internal static class RoutedClientCommand
         // The client's broken connection may still hold the number. The router then goes on without it, and relies on all the rest.
         context.Session.IsRouted = true;
 
-        // What the client wrote at an earlier master came before this connection.
+        // The client's writes on other connections came before this request.
         context.Session.WriteOffset = context.Engine.Replication.Offset;
         if (!context.Engine.Sessions.TryRename(context.Session, id))
         {
@@ -29,5 +61,54 @@ internal static class RoutedClientCommand
         }
 
         context.Reply.Ok();
+    }
+
+    private static void Challenge(CommandContext context)
+    {
+        if (context.Engine.Settings.ClusterSecret.Length == 0)
+        {
+            context.Reply.Error("ERR This node has no cluster secret"u8);
+            return;
+        }
+
+        Span<byte> random = stackalloc byte[ChallengeBytes];
+        context.Engine.Server.FillRandom(random);
+        context.Session.RouterChallenge = Convert.ToHexStringLower(random);
+        context.Reply.Bulk(context.Session.RouterChallenge);
+    }
+
+    /// <summary>TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, and whether the client was dismissed.</summary>
+    private static void Trust(CommandContext context)
+    {
+        (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
+        string? challenge = session.RouterChallenge;
+        session.RouterChallenge = null;
+        if (challenge is null || !CryptographicOperations.FixedTimeEquals(args[3], Encoding.ASCII.GetBytes(RouterProof.Of(engine.Settings.ClusterSecret, challenge))))
+        {
+            context.Reply.Error("WRONGPASS The router has another cluster secret"u8);
+            return;
+        }
+
+        if (!context.TryReadInteger(4, out long id) || !context.TryReadInteger(7, out long ageMs))
+        {
+            return;
+        }
+
+        if (!engine.Sessions.TryRename(session, id))
+        {
+            if (engine.Sessions.Find(id) is { IsRouted: true } former)
+            {
+                engine.Closing.Abort(former, "its router has given it up");
+            }
+
+            context.Reply.Error("TRYAGAIN The client's former connection is being closed"u8);
+            return;
+        }
+
+        session.CreatedAtMs = context.NowMs - ageMs;
+        session.Router = new RouterLink(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6])) { Role = args[5].IsEmpty ? RouterLinkRole.Shared : RouterLinkRole.Extra };
+        context.Reply.Array(2);
+        context.Reply.Bulk(engine.Server.Facts.RunId);
+        context.Reply.Integer(engine.Routers.WasDismissed(id) ? 1 : 0);
     }
 }

@@ -195,7 +195,8 @@ internal static class TrackingCommands
             return false;
         }
 
-        if (context.Engine.Sessions.Find(id) is null)
+        // A router may reach a new master for this client before it does so for the other.
+        if (context.Engine.Sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);
             return false;

@@ -51,7 +51,9 @@ internal static class ServerInfo
         }
 
         text.Section("Clients");
-        text.Field("connected_clients", engine.Sessions.ClientCount);
+        text.Field("connected_clients", context.Session.Router is null
+            ? engine.Sessions.ClientCount
+            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterSessions.IsClientTo(context.Session, session)));
         text.Field("cluster_connections", 0);
         text.Field("maxclients", engine.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);

@@ -1,0 +1,218 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Streams;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Scripts;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Connection;
+
+/// <summary>The forms of CLIENT ROUTED by which a router that knows the cluster's secret keeps its clients' state at this node. None needs the rights of the connection's user.</summary>
+internal static class TrustedRouterCommands
+{
+    private const int FirstArgument = 3;
+
+    /// <summary>False if the request is none of them.</summary>
+    public static bool TryRun(CommandContext context, RouterLink link)
+    {
+        int count = context.Args.Count - FirstArgument;
+        if (count == 2 && context.IsWord(2, "USER"u8))
+        {
+            LogIn(context);
+        }
+        else if (count == 0 && context.IsWord(2, "WHOAMI"u8))
+        {
+            TellUser(context);
+        }
+        else if (count == 1 && context.IsWord(2, "HOME"u8))
+        {
+            link.Role = context.IsWord(FirstArgument, "YES"u8) ? RouterLinkRole.Home : RouterLinkRole.Extra;
+            context.Reply.Ok();
+        }
+        else if (count > 0 && context.IsWord(2, "DO"u8))
+        {
+            Replay(context, link);
+        }
+        else if (count > 0 && context.IsWord(2, "CHECK"u8))
+        {
+            Check(context);
+        }
+        else if (count == 1 && context.IsWord(2, "SCRIPT"u8))
+        {
+            LoadScript(context);
+        }
+        else if (count == 1 && context.IsWord(2, "LASTID"u8))
+        {
+            TellLastId(context);
+        }
+        else if (count % 2 == 0 && context.IsWord(2, "REPORT"u8))
+        {
+            Report(context);
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>USER name age-ms: the client logged in that long ago. As in Redis, a later change of the password does not concern it.</summary>
+    private static void LogIn(CommandContext context)
+    {
+        string name = AclText.Of(context.Args[FirstArgument]);
+        if (IsWaitingForUsers(context) || !context.TryReadInteger(FirstArgument + 1, out long ageMs))
+        {
+            return;
+        }
+
+        if (context.Engine.Access.Find(name) is not { } user || context.Engine.Routers.WasRemovedWithin(name, ageMs))
+        {
+            context.Reply.Error(ErrorText.WrongPass);
+            return;
+        }
+
+        (context.Session.Account, context.Session.IsAuthenticated) = (user, true);
+        context.Reply.Ok();
+    }
+
+    /// <summary>WHOAMI: the user's name, or null before a login.</summary>
+    private static void TellUser(CommandContext context)
+    {
+        if (IsWaitingForUsers(context))
+        {
+            return;
+        }
+
+        if (context.Engine.MustAuthenticate(context.Session))
+        {
+            context.Reply.NullBulk();
+        }
+        else
+        {
+            context.Reply.Bulk(AclText.Bytes(context.Session.User));
+        }
+    }
+
+    private static bool IsWaitingForUsers(CommandContext context)
+    {
+        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !SettingsWait.IsSource(context.Engine);
+        if (waits)
+        {
+            context.Reply.Error(SettingsWait.Error);
+        }
+
+        return waits;
+    }
+
+    /// <summary>DO command: runs a command about the connection, at once also inside a transaction.</summary>
+    private static void Replay(CommandContext context, RouterLink link)
+    {
+        Arguments whole = context.Args;
+        Arguments request = whole.From(FirstArgument);
+        if (CommandTable.Default.FindForCall(request) is not { IsAboutData: false, Handler: { } handler } row || !row.AcceptsCount(request.Count))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+            return;
+        }
+
+        (context.Args, link.IsReplaying) = (request, true);
+        try
+        {
+            handler(context);
+        }
+        finally
+        {
+            (context.Args, link.IsReplaying) = (whole, false);
+        }
+    }
+
+    /// <summary>CHECK command: OK if the connection's user may run it.</summary>
+    private static void Check(CommandContext context)
+    {
+        Arguments request = context.Args.From(FirstArgument);
+        if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+        }
+        else if (context.Engine.MustAuthenticate(context.Session))
+        {
+            context.Reply.Error(ErrorText.NoAuth);
+        }
+        else if (context.Engine.FirstDenial(context.Session, row, request, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+        {
+            context.Reply.Error(AclText.Bytes(denial.Error(row)));
+        }
+        else
+        {
+            context.Reply.Ok();
+        }
+    }
+
+    /// <summary>SCRIPT text: caches a script that a client has brought to another shard. Replicas get it when it is called.</summary>
+    private static void LoadScript(CommandContext context)
+    {
+        if (context.IsInScript)
+        {
+            context.Reply.Error(ErrorText.BusyWith(isEval: true));
+            return;
+        }
+
+        ScriptCache cache = context.Engine.Scripts.Cache;
+        ScriptDigest digest = ScriptDigest.Of(context.Args[FirstArgument]);
+        if (cache.Find(digest) is null && cache.Add(digest, context.Args[FirstArgument], out string? error) is null)
+        {
+            context.Reply.Error(error!);
+            return;
+        }
+
+        context.Reply.Ok();
+    }
+
+    /// <summary>LASTID key: what <c>$</c> means in XREAD now, so that the router can go on waiting at another master. Null if this node does not serve the key.</summary>
+    private static void TellLastId(CommandContext context)
+    {
+        ReadOnlySpan<byte> key = context.Args[FirstArgument];
+        if (context.IsInScript || context.Engine.Replication.IsReplica || context.Engine.Server.Loading is not null || !context.Engine.Owns(key))
+        {
+            context.Reply.NullBulk();
+            return;
+        }
+
+        Entry entry = context.LookupQuiet(key);
+        context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
+    }
+
+    /// <summary>REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients.</summary>
+    private static void Report(CommandContext context)
+    {
+        CommandEngine engine = context.Engine;
+        for (int i = FirstArgument; i < context.Args.Count; i += 2)
+        {
+            if (DecimalNumber.TryParse(context.Args[i], out long id) && engine.Sessions.Find(id) is { Router: not null, Blocked: null } session)
+            {
+                session.LastInteractionMs = context.NowMs;
+                session.ReportedCommand = engine.Table.FindServed(context.Args[i + 1]);
+            }
+        }
+
+        ClientOutputLimit normal = ClientOutputLimits.Of(engine.Settings, "normal");
+        ClientOutputLimit pubSub = ClientOutputLimits.Of(engine.Settings, "pubsub");
+        ReadOnlySpan<long> settings =
+        [
+            engine.Settings.IdleTimeoutSeconds, engine.Settings.ProtoMaxBulkLength, engine.Settings.QueryBufferLimit,
+            normal.HardBytes, normal.SoftBytes, normal.SoftSeconds, pubSub.HardBytes, pubSub.SoftBytes, pubSub.SoftSeconds,
+            engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
+        ];
+        context.Reply.Array(settings.Length);
+        foreach (long setting in settings)
+        {
+            context.Reply.Integer(setting);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+namespace AkkaKv.Commands.Sessions;
+
+/// <summary>What a router uses a connection for.</summary>
+public enum RouterLinkRole
+{
+    /// <summary>For many clients, or for itself.</summary>
+    Shared,
+
+    /// <summary>For one client, which CLIENT LIST shows at another shard.</summary>
+    Extra,
+
+    /// <summary>For one client, which CLIENT LIST shows at this shard.</summary>
+    Home,
+}
+
+/// <summary>The state of a connection whose router has proved that it knows the cluster's secret.</summary>
+/// <param name="address">The address of the router's client.</param>
+/// <param name="localAddress">The router's address that the client connected to.</param>
+public sealed class RouterLink(string address, string localAddress)
+{
+    /// <summary>The address of the router's client.</summary>
+    public string Address => address;
+
+    /// <summary>The router's address that the client connected to.</summary>
+    public string LocalAddress => localAddress;
+
+    /// <summary>What the connection is used for.</summary>
+    public RouterLinkRole Role { get; internal set; }
+
+    /// <summary>The running command repeats one that another master has accepted.</summary>
+    internal bool IsReplaying { get; set; }
+}

@@ -1,0 +1,39 @@
+namespace AkkaKv.Commands.Sessions;
+
+/// <summary>What a data node remembers for routers, which reconnect after a lost connection and must learn whether their client may go on.</summary>
+public sealed class RouterSessions(CommandEngine engine)
+{
+    /// <summary>A router asks within milliseconds, so the newest are enough.</summary>
+    private const int DismissedMax = 100_000;
+
+    private readonly HashSet<long> _dismissed = [];
+    private readonly Queue<long> _dismissedInOrder = new();
+    private readonly Dictionary<string, long> _removedUsersAtMs = new(StringComparer.Ordinal);
+
+    private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
+
+    /// <summary>Whether <paramref name="asker"/> sees a connection as a client. Behind a router each client counts once, and the router's own connections do not.</summary>
+    internal static bool IsClientTo(ClientSession asker, ClientSession session) => asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
+
+    /// <summary>The connection is being closed on purpose, so its router must close the client's too.</summary>
+    public void Dismiss(ClientSession session)
+    {
+        if (session.Router is not { Role: not RouterLinkRole.Shared } || !_dismissed.Add(session.Id))
+        {
+            return;
+        }
+
+        _dismissedInOrder.Enqueue(session.Id);
+        if (_dismissedInOrder.Count > DismissedMax)
+        {
+            _dismissed.Remove(_dismissedInOrder.Dequeue());
+        }
+    }
+
+    internal bool WasDismissed(long clientId) => _dismissed.Contains(clientId);
+
+    internal void UserRemoved(string name) => _removedUsersAtMs[name] = MonotonicMs;
+
+    /// <summary>A user that was removed and created again is another user.</summary>
+    internal bool WasRemovedWithin(string name, long ageMs) => _removedUsersAtMs.TryGetValue(name, out long removedAtMs) && MonotonicMs - removedAtMs < ageMs;
+}

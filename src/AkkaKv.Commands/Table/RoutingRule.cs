@@ -1,0 +1,175 @@
+namespace AkkaKv.Commands.Table;
+
+/// <summary>Where a router of several shards sends a command. With a single master, everything but <see cref="Router"/> goes to that master.</summary>
+public enum RouteTo
+{
+    /// <summary>The shard of its keys, which must share a slot.</summary>
+    Keys,
+
+    /// <summary>Each shard that has some of its keys, with those keys only.</summary>
+    SplitKeys,
+
+    /// <summary>One shard, because all would answer alike or the command is about one server.</summary>
+    AnyShard,
+
+    /// <summary>Every shard. Nothing is sent until all can be reached.</summary>
+    AllShards,
+
+    /// <summary>Every shard that has a master.</summary>
+    LiveShards,
+
+    /// <summary>The shards that the client has written to.</summary>
+    WrittenShards,
+
+    /// <summary>The shard that the cursor names.</summary>
+    Cursor,
+
+    /// <summary>The router handles it, as its <see cref="RouterAction"/> says.</summary>
+    Router,
+
+    /// <summary>Nowhere: the client gets the rule's reason.</summary>
+    Refused,
+}
+
+/// <summary>How the replies of several shards become one. An error of one shard is the reply, except with <see cref="OneSucceeds"/>.</summary>
+public enum MergeBy
+{
+    /// <summary>The first reply.</summary>
+    First,
+
+    /// <summary>The sum of the numbers.</summary>
+    Sum,
+
+    /// <summary>The smallest number; of arrays, the smallest at each index.</summary>
+    Minimum,
+
+    /// <summary>Like <see cref="Sum"/>, or the first reply that is no error.</summary>
+    OneSucceeds,
+
+    /// <summary>One array with the elements of all.</summary>
+    Elements,
+
+    /// <summary>One array in the order of the request's keys.</summary>
+    Values,
+
+    /// <summary>A reply that is not null.</summary>
+    AnyValue,
+
+    /// <summary>INFO, with sums where they make sense.</summary>
+    Info,
+
+    /// <summary>CLIENT LIST, with each client once.</summary>
+    Clients,
+
+    /// <summary>SLOWLOG GET, with the newest entries first.</summary>
+    SlowLog,
+}
+
+/// <summary>What a router must do for a command besides forwarding it.</summary>
+public enum RouterAction
+{
+    /// <summary>Nothing.</summary>
+    None,
+
+    /// <summary>AUTH or HELLO.</summary>
+    Login,
+
+    /// <summary>Changes the connection's state, which the router repeats at every shard.</summary>
+    Remember,
+
+    /// <summary>Begins or ends subscriptions, and is answered by one confirmation for each.</summary>
+    Subscription,
+
+    /// <summary>CLIENT CACHING, which belongs to the next command.</summary>
+    Caching,
+
+    /// <summary>CLIENT REPLY.</summary>
+    ReplyMode,
+
+    /// <summary>RESET.</summary>
+    Reset,
+
+    /// <summary>QUIT.</summary>
+    Quit,
+
+    /// <summary>MULTI.</summary>
+    Multi,
+
+    /// <summary>EXEC.</summary>
+    Exec,
+
+    /// <summary>DISCARD.</summary>
+    Discard,
+
+    /// <summary>WATCH.</summary>
+    Watch,
+
+    /// <summary>UNWATCH.</summary>
+    Unwatch,
+
+    /// <summary>Brings a script's text.</summary>
+    DefineScript,
+
+    /// <summary>Names scripts by their digests.</summary>
+    NameScript,
+
+    /// <summary>SCRIPT FLUSH.</summary>
+    FlushScripts,
+
+    /// <summary>Others can see whether it overtakes the client's earlier requests.</summary>
+    Publish,
+
+    /// <summary>Changes users, or settings that the router obeys.</summary>
+    Configure,
+
+    /// <summary>DEBUG, whose subcommands have no rows.</summary>
+    Debug,
+
+    /// <summary>REPLCONF, PSYNC or SYNC.</summary>
+    Replication,
+
+    /// <summary>Only routers may send it.</summary>
+    Internal,
+}
+
+/// <summary>What a router does with a command.</summary>
+/// <param name="To">Where it goes.</param>
+/// <param name="Merge">How several replies become one.</param>
+public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
+{
+    /// <summary>What else the router does.</summary>
+    public RouterAction Action { get; init; }
+
+    /// <summary>Whether a command for several shards changes something there.</summary>
+    public bool Changes { get; init; }
+
+    /// <summary>Why it is refused.</summary>
+    public string Reason { get; init; } = "";
+
+    /// <summary>This rule with an action.</summary>
+    public RoutingRule And(RouterAction action) => this with { Action = action };
+}
+
+/// <summary>The rules, as rows spell them.</summary>
+internal static class Route
+{
+    public static RoutingRule ByKeys { get; } = new(RouteTo.Keys);
+
+    public static RoutingRule AnyShard { get; } = new(RouteTo.AnyShard);
+
+    public static RoutingRule ChangeAll { get; } = new(RouteTo.AllShards) { Changes = true };
+
+    public static RoutingRule ByCursor { get; } = new(RouteTo.Cursor);
+
+    public static RoutingRule WrittenShards { get; } = new(RouteTo.WrittenShards, MergeBy.Minimum);
+
+    public static RoutingRule OneServerOnly { get; } = new(RouteTo.Refused) { Reason = "This command is for one server; a router of several shards does not pass it on" };
+
+    public static RoutingRule Split(MergeBy merge) => new(RouteTo.SplitKeys, merge);
+
+    public static RoutingRule AllShards(MergeBy merge) => new(RouteTo.AllShards, merge);
+
+    public static RoutingRule LiveShards(MergeBy merge) => new(RouteTo.LiveShards, merge);
+
+    public static RoutingRule Router(RouterAction action) => new(RouteTo.Router) { Action = action };
+}

@@ -1,0 +1,75 @@
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+using AkkaKv.Routing;
+
+namespace AkkaKv.Node.Router;
+
+/// <summary>A connection of the router, to a client or to a master. It passes its events to an endpoint of its loop.</summary>
+internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, LoopHost host, RouterEndpoint endpoint) : TcpConnection(socket, traffic), IRouterSocket
+{
+    private volatile bool _wantsDrained;
+
+    /// <summary>Called once, when the connection has ended.</summary>
+    public Action? Ended { get; init; }
+
+    void IRouterSocket.Send(OutputBuffer bytes)
+    {
+        Send(bytes);
+        if (UnsentBytes == 0)
+            return;
+
+        // The rest may leave between the question and the note.
+        _wantsDrained = true;
+        if (UnsentBytes == 0)
+            OnDrained();
+    }
+
+    void IRouterSocket.ResumeInput()
+    {
+        HasInputLeft = InputEnd > InputStart;
+        ContinueReceivingLater();
+    }
+
+    void IRouterSocket.SendAndClose(OutputBuffer bytes)
+    {
+        HoldForEnd();
+        Send(bytes);
+        CloseWhenSent();
+    }
+
+    /// <inheritdoc/>
+    protected override bool OnInput()
+    {
+        using var turn = host.Enter();
+        try
+        {
+            InputStart = endpoint.OnInput(Buffer, InputStart, InputEnd);
+            return endpoint.WantsInput;
+        }
+        catch (Exception defect)
+        {
+            host.OnDefect(defect);
+            Close();
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void OnEndOfInput() => host.Run(endpoint.OnEndOfInput);
+
+    /// <inheritdoc/>
+    protected override void OnClosed()
+    {
+        host.Run(endpoint.OnClosed);
+        Ended?.Invoke();
+    }
+
+    /// <inheritdoc/>
+    protected override void OnDrained()
+    {
+        if (!_wantsDrained)
+            return;
+        _wantsDrained = false;
+        host.Run(endpoint.OnDrained);
+    }
+}

@@ -1,0 +1,102 @@
+using System.Text;
+using AkkaKv.Routing.Masters;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>
+/// A client's lanes. One is its home: it always has a connection of its own, at which the client logs in, CLIENT LIST finds it, and commands without keys run. Any shard can be the home, and
+/// it changes unnoticed when that shard is down or has no slots.
+/// </summary>
+internal sealed class ClientLanes(RoutedClient client)
+{
+    private readonly List<Lane> _lanes = [];
+    private readonly Dictionary<int, Lane> _byShard = [];
+
+    /// <summary>Null until a shard is known.</summary>
+    public Lane? Home { get; private set; }
+
+    /// <summary>Whether a master has accepted the client since its home's connection was last lost. CLIENT KILL and ACL DELUSER show as such a loss, so nothing is sent meanwhile.</summary>
+    public bool IsAdmitted { get; private set; }
+
+    public bool WasAdmitted { get; private set; }
+
+    /// <summary>The requests that masters have not answered yet.</summary>
+    public int InFlight { get; set; }
+
+    public List<Lane> All => _lanes;
+
+    private ShardTable Shards => client.Loop.Shards;
+
+    public Lane Of(RoutedShard shard)
+    {
+        if (Home?.Shard == shard)
+            return Home;
+        if (!_byShard.TryGetValue(shard.Index, out var lane))
+            _lanes.Add(_byShard[shard.Index] = lane = new Lane(client, shard));
+        return lane;
+    }
+
+    /// <summary>Chooses the home, and opens the connections that the client needs whether or not it sends anything.</summary>
+    public void Maintain()
+    {
+        if (Home?.Shard is not { HasSlots: true, IsUp: true })
+            MoveHome(Shards.PickLive(client.Id) ?? (Home?.Shard is { HasSlots: true } kept ? kept : Shards.All.FirstOrDefault(shard => shard.HasSlots)));
+        if (Home is null)
+            return;
+        Home.Connect();
+        IsAdmitted = (IsAdmitted || Home.Own is { IsUsable: true }) && !client.IsDismissed;
+        WasAdmitted |= IsAdmitted;
+        if (!client.State.NeedsAllShards)
+            return;
+        foreach (var shard in Shards.All)
+        {
+            if (shard.IsInUse)
+                Of(shard).Connect();
+        }
+    }
+
+    /// <summary>One of the client's own connections has ended without the client's asking.</summary>
+    public void OnEnded(OwnConnection connection)
+    {
+        var state = client.State;
+        client.Review();
+        if (connection.Refusal is { } refusal && (!WasAdmitted || state.Listens))
+        {
+            // A single server would have said this to the client itself.
+            client.Replies.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
+            client.Dismiss(RouterErrorKind.NoMaster);
+        }
+
+        if (!connection.WasReady)
+            return;
+        IsAdmitted &= !connection.Lane.IsHome;
+        client.Notices.FlushCache();
+        if (!connection.Shard.IsInUse)
+            return;
+        client.Notices.BeginFailover(connection.Shard);
+
+        // Libraries set all this up again when their connection ends. A master that announces its handover has told its successor the scripts.
+        var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
+        if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
+            client.Dismiss(RouterErrorKind.StateLost);
+    }
+
+    /// <summary>Closes all own connections but one.</summary>
+    public void Disconnect(Lane? except = null)
+    {
+        foreach (var lane in _lanes)
+        {
+            if (lane != except)
+                lane.Disconnect();
+        }
+    }
+
+    private void MoveHome(RoutedShard? shard)
+    {
+        if (shard is null || shard == Home?.Shard)
+            return;
+        Home?.Own?.SetHome(false);
+        Home = Of(shard);
+        Home.Own?.SetHome(true);
+    }
+}

@@ -1,0 +1,115 @@
+using AkkaKv.Commands.Sessions;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>Bounds what the router holds for a client: first by reading less, and past the hard limits by closing the connection.</summary>
+/// <remarks>
+/// A shared connection cannot be paused for one client. So a client may have only a window of requests on shared connections, and after a large reply it uses its own for a while.
+/// </remarks>
+internal sealed class ClientLimits(RoutedClient client)
+{
+    /// <summary>A larger request or reply would keep the others on a shared connection waiting.</summary>
+    public const int SharedBytesMax = 32 * 1024;
+
+    private const int WindowMin = 16;
+    private const int WindowMax = 256;
+
+    /// <summary>How many small replies in a row it takes to share again.</summary>
+    private const int SmallRepliesToShare = 100;
+
+    /// <summary>With this many bytes of replies waiting, the client's own connections are paused.</summary>
+    private const long PauseBytes = 1024 * 1024;
+
+    /// <summary>Memory counts towards the router's total in steps of this size, so small clients never touch the shared counter.</summary>
+    private const long CountedStep = 64 * 1024;
+
+    private OutputGuard _output;
+    private int _window = WindowMin;
+    private int _smallRepliesDue;
+    private long _countedBytes;
+
+    public bool MayShare => _smallRepliesDue == 0;
+
+    public bool HasRoomOnShared => client.Lanes.InFlight < _window;
+
+    /// <summary>A client that does not read its replies is read on, as by Redis: many libraries send a whole pipeline first.</summary>
+    public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0;
+
+    private RouterLoop Loop => client.Loop;
+
+    /// <summary>Closes the loop's largest client.</summary>
+    public static void CloseLargest(RouterLoop loop)
+    {
+        if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
+            largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "it holds the most, and all clients together hold more than akkakv.router.max-bytes");
+    }
+
+    public void OnReply(int length)
+    {
+        if (length > SharedBytesMax)
+            (_window, _smallRepliesDue) = (WindowMin, SmallRepliesToShare);
+        else if (_smallRepliesDue > 0)
+            _smallRepliesDue--;
+        else if (_window < WindowMax)
+            _window++;
+    }
+
+    /// <summary>Whether a connection's replies are better left at its master. Replies that are smaller than their requests are always read, since that frees memory.</summary>
+    public bool MustPause(OwnConnection connection)
+    {
+        var allowed = PauseBytes + client.Queue.RequestBytes;
+        if (client.UnsentBytes > allowed && !client.State.Listens)
+            return true;
+        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.Forwarder.NeedsRecovery;
+    }
+
+    /// <summary>Applies the hard limits.</summary>
+    public void Check()
+    {
+        var held = client.HeldBytes;
+        if (held < CountedStep && _countedBytes == 0)
+            return;
+        Count(held - (held % CountedStep));
+        if (held > Loop.Limits.ClientBytesMax)
+            CloseFor(RouterErrorKind.MemoryLimit, "its requests and replies take more than akkakv.router.client-bytes");
+        else
+            CheckOutput();
+    }
+
+    /// <summary>Applies the limits that depend on time.</summary>
+    public void Cron()
+    {
+        var timeoutMs = Loop.Settings.IdleTimeoutSeconds * 1000;
+        if (timeoutMs > 0 && Loop.NowMs - client.ActiveAtMs > timeoutMs && client.Queue.Head is null && client.State is { IsSubscribed: false, IsMonitor: false })
+        {
+            Loop.Statistics.Count(RouterErrorKind.IdleTimeout);
+            client.Abort();
+            return;
+        }
+
+        CheckOutput();
+    }
+
+    /// <summary>The client is gone.</summary>
+    public void Release() => Count(0);
+
+    private void Count(long bytes)
+    {
+        Loop.Common.Hold(bytes - _countedBytes);
+        _countedBytes = bytes;
+    }
+
+    private void CheckOutput()
+    {
+        var limit = client.State.IsSubscribed ? Loop.Settings.PubSub : Loop.Settings.Normal;
+        if (_output.IsTooMuch(limit, client.UnsentBytes + client.Queue.ReplyBytes, Loop.NowMs))
+            CloseFor(RouterErrorKind.OutputLimit, "it does not read its output, which is more than client-output-buffer-limit allows");
+    }
+
+    private void CloseFor(RouterErrorKind kind, string reason)
+    {
+        Loop.Host.Warn($"Client {client.Id} ({client.Address}) is disconnected: {reason}");
+        Loop.Statistics.Count(kind);
+        client.Abort();
+    }
+}

@@ -1,0 +1,210 @@
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>What a client has set on its connection. A master has accepted all of it, and the router repeats it on every other connection that it opens for the client.</summary>
+internal sealed class ClientState
+{
+    private const string InvalidationChannel = "__redis__:invalidate";
+
+    private static readonly string[] SubscribeCommands = ["subscribe", "psubscribe", "ssubscribe"];
+
+    /// <summary>The last accepted request of each kind.</summary>
+    private readonly Dictionary<string, OwnedArguments> _settings = new(StringComparer.Ordinal);
+
+    /// <summary>With BCAST, each CLIENT TRACKING ON adds prefixes.</summary>
+    private readonly List<OwnedArguments> _tracking = [];
+
+    /// <summary>Channels, patterns and shard channels.</summary>
+    private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
+
+    private SharedIdentity? _identity;
+    private bool _isBroadcast;
+
+    /// <summary>Whether a trusting master has said who the client is.</summary>
+    public bool IsUserKnown { get; private set; }
+
+    /// <summary>The user's name; null if it is not known or the client has not logged in.</summary>
+    public string? User { get; private set; }
+
+    public long LoggedInAtMs { get; private set; }
+
+    /// <summary>Whether the client must log in before anything else.</summary>
+    public bool MustLogIn => IsUserKnown && User is null;
+
+    /// <summary>The last accepted AUTH, for masters that do not trust the router. It is never printed.</summary>
+    public OwnedArguments? Auth { get; private set; }
+
+    public bool IsResp3 { get; private set; }
+
+    public bool WantsNotices { get; private set; }
+
+    public bool KnowsId { get; private set; }
+
+    public bool IsMonitor { get; private set; }
+
+    public bool UsesScripts { get; set; }
+
+    public bool IsTracking => _tracking.Count > 0;
+
+    public bool RedirectsTracking { get; private set; }
+
+    /// <summary>The argument that CLIENT CACHING takes in the present mode of tracking; null if it takes none.</summary>
+    public string? CachingWord { get; private set; }
+
+    public bool IsSubscribed { get; private set; }
+
+    /// <summary>The memory of the subscriptions and prefixes; an estimate.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether it gets messages from every shard.</summary>
+    public bool Listens => IsSubscribed || _isBroadcast || IsMonitor;
+
+    /// <summary>Whether it needs a connection to every shard. Another client may redirect its invalidations to one that knows its id.</summary>
+    public bool NeedsAllShards => Listens || KnowsId;
+
+    public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
+
+    /// <summary>Null if the client needs connections of its own.</summary>
+    public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking ? null
+        : new SharedIdentity(User, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
+
+    /// <summary>The requests that repeat the state, but for the login and the subscriptions.</summary>
+    public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
+
+    /// <summary>The requests that repeat the subscriptions.</summary>
+    public IEnumerable<OwnedArguments> Subscriptions =>
+        _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => Words.Of([kind.Second, .. kind.First]));
+
+    public void SetUser(string? user, long nowMs) => (IsUserKnown, User, LoggedInAtMs, _identity) = (true, user, nowMs, null);
+
+    /// <summary>The client's master does not say who the client is.</summary>
+    public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
+
+    /// <summary>How many confirmations answer a request that begins or ends subscriptions.</summary>
+    public int CountConfirmations(RoutedCommand command, in Arguments request) => Math.Max(1, request.Count > 1 ? request.Count - 1 : SetOf(command).Count);
+
+    /// <summary>Takes note of an accepted request. Returns the requests that tell another connection the same, but for the login.</summary>
+    public List<OwnedArguments> Apply(RoutedCommand command, in Arguments request)
+    {
+        _identity = null;
+        var copy = new OwnedArguments(request);
+        switch (command.Name)
+        {
+            case "auth":
+                Auth = copy;
+                return [];
+            case "hello":
+                return ApplyHello(request);
+            case "reset":
+                Reset();
+                return [];
+            case "client|id":
+                KnowsId = true;
+                return [];
+            case "client|maint_notifications":
+                WantsNotices = request.Is(2, "ON"u8);
+                return [];
+            case "monitor":
+                IsMonitor = true;
+                break;
+            case "client|tracking":
+                ApplyTracking(copy);
+                break;
+            case "client|setinfo":
+                _settings[request.Is(2, "LIB-NAME"u8) ? "lib-name" : "lib-ver"] = copy;
+                break;
+            case var _ when command.Action == Commands.Table.RouterAction.Subscription:
+                ApplySubscription(command, request);
+                break;
+            default:
+                _settings[command.Name] = copy;
+                break;
+        }
+
+        return [copy];
+    }
+
+    private HashSet<string> SetOf(RoutedCommand command) => _subscriptions[command.Name switch
+    {
+        "subscribe" or "unsubscribe" => 0,
+        "psubscribe" or "punsubscribe" => 1,
+        _ => 2,
+    }];
+
+    /// <summary>Each part is kept by itself: a later AUTH or SETNAME replaces HELLO's, and a HELLO without them takes nothing back.</summary>
+    private List<OwnedArguments> ApplyHello(in Arguments hello)
+    {
+        if (hello.Count == 1)
+            return [];
+        IsResp3 = hello.Is(1, "3"u8);
+        List<OwnedArguments> changes = [_settings["hello"] = Words.Of("HELLO", hello.Text(1))];
+        for (var i = 2; i + 1 < hello.Count; i += 2)
+        {
+            if (hello.Is(i, "AUTH"u8) && i + 2 < hello.Count)
+                Auth = Words.Of("AUTH", hello.Text(++i), hello.Text(i + 1));
+            else
+                changes.Add(_settings["client|setname"] = Words.Of("CLIENT", "SETNAME", hello.Text(i + 1)));
+        }
+
+        return changes;
+    }
+
+    private void ApplyTracking(OwnedArguments request)
+    {
+        var words = request.View;
+        (_isBroadcast, RedirectsTracking, CachingWord) = (false, false, null);
+        for (var i = 3; i < words.Count && words.Is(2, "ON"u8); i++)
+        {
+            _isBroadcast |= words.Is(i, "BCAST"u8);
+            RedirectsTracking |= words.Is(i, "REDIRECT"u8);
+            CachingWord = words.Is(i, "OPTIN"u8) ? "YES" : words.Is(i, "OPTOUT"u8) ? "NO" : CachingWord;
+            i += words.Is(i, "REDIRECT"u8) || words.Is(i, "PREFIX"u8) ? 1 : 0;
+        }
+
+        if (!_isBroadcast)
+        {
+            Bytes -= _tracking.Sum(earlier => earlier.Size);
+            _tracking.Clear();
+        }
+
+        if (!words.Is(2, "ON"u8))
+            return;
+        _tracking.Add(request);
+        Bytes += request.Size;
+    }
+
+    private void ApplySubscription(RoutedCommand command, in Arguments request)
+    {
+        var (set, isAdding) = (SetOf(command), SubscribeCommands.Contains(command.Name));
+        if (request.Count == 1)
+        {
+            Bytes -= set.Sum(SizeOf);
+            set.Clear();
+        }
+
+        for (var i = 1; i < request.Count; i++)
+        {
+            var name = request.Text(i);
+            if (isAdding ? set.Add(name) : set.Remove(name))
+                Bytes += isAdding ? SizeOf(name) : -SizeOf(name);
+        }
+
+        IsSubscribed = Array.Exists(_subscriptions, names => names.Count > 0);
+
+        static long SizeOf(string name) => 64 + (2L * name.Length);
+    }
+
+    /// <summary>As in Redis, the library's name and version outlive RESET.</summary>
+    private void Reset()
+    {
+        foreach (var kind in _settings.Keys.Where(kind => kind is not ("lib-name" or "lib-ver")).ToArray())
+            _settings.Remove(kind);
+        _tracking.Clear();
+        Array.ForEach(_subscriptions, names => names.Clear());
+        (Auth, CachingWord, Bytes) = (null, null, 0);
+        IsResp3 = WantsNotices = IsMonitor = IsSubscribed = RedirectsTracking = _isBroadcast = false;
+    }
+}

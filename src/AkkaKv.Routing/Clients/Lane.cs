@@ -1,0 +1,191 @@
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>One client's way to one shard. Its requests there are on one connection at a time, which keeps their order.</summary>
+internal sealed class Lane(RoutedClient client, RoutedShard shard)
+{
+    /// <summary>How long a master's refusal of a connection answers the client's requests.</summary>
+    private const long RefusalMs = 100;
+
+    private SharedConnection? _shared;
+    private SharedIdentity? _sharedIdentity;
+    private long _reconnectAtMs = long.MinValue;
+    private string? _refusal;
+    private bool _isResubscribing;
+
+    /// <summary>The master process with which the last ready connection was lost; empty if it gave no run id.</summary>
+    private string? _lostRunId;
+
+    /// <summary>The connection of the client's last write here.</summary>
+    private MasterConnection? _writtenOn;
+    private bool _hasWritesElsewhere;
+
+    public RoutedClient Client => client;
+
+    public RoutedShard Shard => shard;
+
+    public bool IsHome => client.Lanes.Home == this;
+
+    public OwnConnection? Own { get; private set; }
+
+    /// <summary>The connection that has the requests in flight.</summary>
+    public MasterConnection? Current { get; private set; }
+
+    public int InFlight { get; private set; }
+
+    /// <summary>Since when a request waits for a connection.</summary>
+    public long? WaitingSinceMs { get; set; }
+
+    /// <summary>Whether the last attempt to connect to this master failed.</summary>
+    public bool HasFailed { get; private set; }
+
+    public bool HasWrites => _writtenOn is not null;
+
+    /// <summary>Why the master has just turned the client's connection away.</summary>
+    public string? Refusal => Loop.NowMs < _reconnectAtMs ? _refusal : null;
+
+    private RouterLoop Loop => shard.Loop;
+
+    /// <summary>Whether the client's requests in flight keep the next one from being sent. Their replies end that.</summary>
+    public bool MustDrain(bool mayShare, bool writes) => InFlight > 0 && Current switch
+    {
+        { IsUsable: false } => true,
+        SharedConnection shared => !mayShare || (writes && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared,
+        _ => false,
+    };
+
+    /// <summary>The connection for the next request, unless <see cref="MustDrain"/>; null if there is none yet.</summary>
+    public MasterConnection? FindConnection(bool mayShare, bool writes)
+    {
+        if (!shard.TakesRequests)
+            return null;
+        if (InFlight > 0)
+            return Current;
+        if (mayShare && FindShared(writes || client.HasWritesInInput) is { } shared)
+        {
+            if (shared.IsUsable)
+                return shared;
+            shard.AddWaiter(client);
+            return Own is { IsUsable: true } ? Own : null;
+        }
+
+        Connect();
+        return Own is { IsUsable: true } ? Own : null;
+    }
+
+    /// <summary>Opens the client's own connection, unless it has one or must pause.</summary>
+    public void Connect()
+    {
+        if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
+            return;
+        if (Loop.NowMs < _reconnectAtMs)
+        {
+            Loop.ReviewAtTick(client);
+            return;
+        }
+
+        if (Own is { } retired)
+            OnEnded(retired);
+        SetResubscribing(client.State.Listens);
+        Own = new OwnConnection(this, shard.Master!);
+        Own.Open();
+    }
+
+    public void OnSent(MasterConnection connection, Request request)
+    {
+        (Current, WaitingSinceMs, request.Lane, request.State) = (connection, null, this, RequestState.Sent);
+        InFlight++;
+        client.Lanes.InFlight++;
+        if (connection is SharedConnection shared)
+            shared.UsedAtMs = Loop.NowMs;
+        connection.Await(request);
+    }
+
+    /// <summary>A request was answered or lost.</summary>
+    public void OnSettled()
+    {
+        InFlight--;
+        client.Lanes.InFlight--;
+    }
+
+    /// <summary>A master has executed a write, for which WAIT may ask.</summary>
+    public void OnWritten(MasterConnection connection)
+    {
+        if (connection == _writtenOn)
+            return;
+        _hasWritesElsewhere |= _writtenOn is not null && !IsSameMaster(_writtenOn, connection);
+        _writtenOn = connection;
+    }
+
+    /// <summary>Whether the master behind a connection has all the client's writes here. It is false once after a change.</summary>
+    public bool TryVouch(MasterConnection connection)
+    {
+        var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
+        if (!vouches)
+            (_hasWritesElsewhere, _writtenOn) = (false, null);
+        return vouches;
+    }
+
+    public void OnTrusted(OwnConnection connection, bool wasDismissed)
+    {
+        // The same master went on without the client, which has missed messages and must find out.
+        if (wasDismissed)
+            client.Dismiss(null);
+        else if (connection.RunId == _lostRunId && client.State.Listens)
+            client.Dismiss(RouterErrorKind.StateLost);
+    }
+
+    public void OnReady(OwnConnection connection)
+    {
+        SetResubscribing(false);
+        if (_lostRunId is not null)
+            client.Notices.FlushCache();
+        _lostRunId = null;
+        if (client.State.KnowsId && !connection.HasItsId && client.Lanes.WasAdmitted)
+            client.Dismiss(RouterErrorKind.StateLost);
+        client.Review();
+    }
+
+    public void OnEnded(OwnConnection connection)
+    {
+        if (connection != Own)
+            return;
+        Own = null;
+        SetResubscribing(false);
+        _refusal = connection.Refusal;
+        HasFailed = !connection.WasReady && connection.RetiredUntilMs is null;
+        if (HasFailed)
+            _reconnectAtMs = Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs);
+        if (connection.WasReady)
+            _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
+        client.Lanes.OnEnded(connection);
+    }
+
+    /// <summary>Closes the client's own connection, whose state is not needed any more.</summary>
+    public void Disconnect()
+    {
+        var own = Own;
+        (Own, _lostRunId) = (null, null);
+        SetResubscribing(false);
+        own?.Close();
+    }
+
+    private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    private SharedConnection? FindShared(bool carriesWrites)
+    {
+        var identity = client.State.Identity!;
+        if (!ReferenceEquals(identity, _sharedIdentity) || _shared is not { IsUsable: true } || _shared.CarriesWrites != carriesWrites)
+            (_shared, _sharedIdentity) = (shard.FindShared(identity, carriesWrites), identity);
+        return _shared;
+    }
+
+    private void SetResubscribing(bool isResubscribing)
+    {
+        if (isResubscribing != _isResubscribing)
+            Loop.Common.CountResubscribing(isResubscribing ? 1 : -1);
+        _isResubscribing = isResubscribing;
+    }
+}

@@ -1,0 +1,187 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Forwarding;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>One client's own connection to a master. It has the client's state, carries what cannot be shared, and receives the client's messages.</summary>
+internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterConnection(lane.Shard, address)
+{
+    private const int LoadedScriptsMax = 1_000;
+
+    private HashSet<RouterScript>? _scripts;
+    private (Request Request, int Generation)? _lastAnswered;
+    private bool _isHome;
+
+    public Lane Lane => lane;
+
+    /// <summary>The transaction that is open at the master, and how many of its bytes were sent.</summary>
+    public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
+
+    /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
+    public bool HasCaching { get; set; }
+
+    /// <summary>After PSYNC, what comes is a file and a stream, and is passed on as it is.</summary>
+    public bool IsTunnel { get; set; }
+
+    /// <summary>The last request that was answered here, while its reply has not left the router.</summary>
+    public Request? LastAnswered
+    {
+        get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
+        set => _lastAnswered = value is null ? null : (value, value.Generation);
+    }
+
+    public bool IsPaused { get; private set; }
+
+    public override bool WantsInput => !IsPaused;
+
+    protected override long Id => Client.Id;
+
+    protected override string[] Origin => [Client.Address, Client.LocalAddress, Words.Number(Loop.NowMs - Client.ConnectedAtMs)];
+
+    private RoutedClient Client => lane.Client;
+
+    /// <summary>Whether the state has been sent, so that changes of it must follow.</summary>
+    public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        var position = end;
+        if (IsTunnel)
+            Client.Replies.OnPush(this, buffer.AsSpan(start, end - start));
+        else
+            position = base.OnInput(buffer, start, end);
+        IsPaused = Client.Limits.MustPause(this);
+        return position;
+    }
+
+    public void ResumeIfPossible()
+    {
+        if (!IsPaused || Client.Limits.MustPause(this))
+            return;
+        IsPaused = false;
+        Socket?.ResumeInput();
+    }
+
+    /// <summary>Tells the master whether CLIENT LIST and CLIENT KILL are to find the client here.</summary>
+    public void SetHome(bool isHome)
+    {
+        if (isHome == _isHome || !IsIntroduced || !IsTrusted)
+            return;
+        _isHome = isHome;
+        Ask(Words.Routed("HOME", isHome ? "YES" : "NO").View);
+    }
+
+    /// <summary>Asks who the client is now.</summary>
+    public void AskForUser(Action then) => Require(Words.Routed("WHOAMI"), frames: 1, reply =>
+    {
+        Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply.Bytes), Loop.NowMs);
+        then();
+    });
+
+    public void RepeatLogin()
+    {
+        if (IsTrusted && Client.State.User is { } user)
+            Require(Words.Routed("USER", user, Words.Number(Loop.NowMs - Client.State.LoggedInAtMs)));
+        else if (Client.State.Auth is { } auth)
+            Require(auth);
+    }
+
+    /// <summary>Sends a request about the connection. A trusting master does not ask for the user's rights, except for messages, which the user may have lost the right to.</summary>
+    public void Repeat(OwnedArguments request, int frames = 1)
+    {
+        var command = RoutedCommand.Of(request.View);
+        var needsRights = command.Action == RouterAction.Subscription || command.Name == "monitor";
+        Require(IsTrusted && !needsRights ? Words.Routed("DO", request.View) : request, frames);
+    }
+
+    /// <summary>Makes sure that the master has a script before the request that names it.</summary>
+    public void Load(RouterScript script)
+    {
+        if (!IsTrusted || !(_scripts ??= []).Add(script))
+            return;
+        if (_scripts.Count > LoadedScriptsMax)
+            _scripts = [script];
+        Ask(Words.Routed("SCRIPT", new OwnedArguments(script.Text).View).View, reply =>
+        {
+            if (reply.IsError)
+                _scripts.Remove(script);
+        });
+    }
+
+    protected override void Introduce()
+    {
+        var state = Client.State;
+        RepeatLogin();
+        foreach (var setting in state.Settings)
+            Repeat(setting);
+        if (!IsTrusted && lane.IsHome)
+            state.ForgetUser();
+        else if (IsTrusted && !state.IsUserKnown)
+            AskForUser(Client.Schedule);
+        SetHome(lane.IsHome);
+        foreach (var subscription in state.Subscriptions)
+            Repeat(subscription, frames: subscription.View.Count - 1);
+        if (state.IsMonitor)
+            Repeat(Words.Of("MONITOR"));
+    }
+
+    protected override void OnTrusted(bool wasDismissed) => lane.OnTrusted(this, wasDismissed);
+
+    protected override void OnReady() => lane.OnReady(this);
+
+    protected override void OnEnded() => lane.OnEnded(this);
+
+    /// <summary>In RESP2 only the connection's state tells a message from a reply.</summary>
+    protected override bool MayBePush(byte type) => type switch
+    {
+        (byte)'>' => true,
+        (byte)'*' => Client.State is { IsSubscribed: true, IsResp3: false } || NextAwaited is null or { Command.Action: RouterAction.Subscription, Transaction: null },
+        (byte)'+' => Client.State.IsMonitor,
+        _ => false,
+    };
+
+    protected override bool TryTakePush(ReadOnlySpan<byte> frame)
+    {
+        if (!MayBePush(frame[0]))
+            return false;
+        var word = FirstWord(frame);
+        var isPush = frame[0] switch
+        {
+            (byte)'+' => char.IsAsciiDigit((char)frame[1]),
+            _ when word.EndsWith("subscribe"u8) => IsIdle || NextAwaited is { Command.Action: not RouterAction.Subscription },
+            _ => frame[0] == '>' || word.EndsWith("message"u8),
+        };
+        if (isPush)
+            Client.Replies.OnPush(this, frame);
+        return isPush;
+    }
+
+    /// <summary>The first element of an array, if it is a string.</summary>
+    private static ReadOnlySpan<byte> FirstWord(ReadOnlySpan<byte> frame)
+    {
+        var rest = frame[(frame.IndexOf((byte)'\n') + 1)..];
+        if (rest is not [(byte)'$', not (byte)'-', ..])
+            return default;
+        rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
+        return rest[..rest.IndexOf((byte)'\r')];
+    }
+
+    /// <summary>Without this part of its state the client's requests would run with other rights, or in another database.</summary>
+    private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null) => Ask(request.View, frames: frames, onReply: reply =>
+    {
+        Client.Schedule();
+        if (!reply.IsError)
+        {
+            then?.Invoke(reply);
+            return;
+        }
+
+        if (!RouterErrors.IsTransient(reply.Text))
+            Client.Dismiss(RouterErrorKind.StateLost);
+        Close();
+    });
+}

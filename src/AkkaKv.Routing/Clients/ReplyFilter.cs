@@ -1,0 +1,39 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>CLIENT REPLY, as the router obeys it: the master goes on answering, because that is how the router knows what was executed.</summary>
+internal sealed class ReplyFilter
+{
+    private bool _isOff;
+    private bool _skipsNext;
+
+    /// <summary>Takes the command itself. Returns its reply; empty for none.</summary>
+    public ReadOnlySpan<byte> Obey(in Arguments request)
+    {
+        if (Ascii.EqualsIgnoreCase(request[2], "ON"u8))
+        {
+            _isOff = _skipsNext = false;
+            return "+OK\r\n"u8;
+        }
+        if (Ascii.EqualsIgnoreCase(request[2], "OFF"u8))
+            _isOff = true;
+        else if (Ascii.EqualsIgnoreCase(request[2], "SKIP"u8))
+            _skipsNext = !_isOff;
+        else
+            return _isOff ? default : "-ERR syntax error\r\n"u8;
+        return default;
+    }
+
+    /// <summary>Whether the client is not to see the reply of the request that is sent now.</summary>
+    public bool TakeNext()
+    {
+        var skips = _isOff || _skipsNext;
+        _skipsNext = false;
+        return skips;
+    }
+
+    /// <summary>RESET.</summary>
+    public void Reset() => _isOff = _skipsNext = false;
+}

@@ -1,0 +1,111 @@
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>A client's requests from their arrival until their replies have left, in order, and the memory that they hold.</summary>
+internal sealed class RequestQueue(RequestPool pool)
+{
+    /// <summary>The request whose reply the client gets next.</summary>
+    public Request? Head { get; private set; }
+
+    public Request? Tail { get; private set; }
+
+    /// <summary>The first request that has not been sent, or is to be sent again.</summary>
+    public Request? NextToSend { get; set; }
+
+    public long RequestBytes { get; private set; }
+
+    /// <summary>Replies and messages that wait for their turn.</summary>
+    public long ReplyBytes { get; private set; }
+
+    public void Add(Request request)
+    {
+        if (Tail is null)
+            Head = request;
+        else
+            Tail.Next = request;
+        Tail = request;
+        NextToSend ??= request;
+        RequestBytes += request.Bytes.Length + Request.Overhead;
+    }
+
+    public void RemoveHead()
+    {
+        var head = Head!;
+        Head = head.Next;
+        if (Head is null)
+            Tail = null;
+        if (NextToSend == head)
+            NextToSend = Head;
+        Release(head);
+    }
+
+    /// <summary>Drops a request and all behind it. None of them may be in flight.</summary>
+    public void RemoveFrom(Request? first)
+    {
+        if (first is null)
+            return;
+        Request? last = null;
+        for (var request = Head; request != first; request = request.Next)
+            last = request ?? throw new InvalidOperationException("The request is not in the queue.");
+        if (last is null)
+            Head = null;
+        else
+            last.Next = null;
+        Tail = last;
+        while (first is not null)
+        {
+            var next = first.Next;
+            if (NextToSend == first)
+                NextToSend = null;
+            Release(first);
+            first = next;
+        }
+    }
+
+    public void AddReply(Request request, ReadOnlySpan<byte> bytes)
+    {
+        request.Reply.Write(bytes);
+        ReplyBytes += bytes.Length;
+    }
+
+    public void ClearReply(Request request)
+    {
+        ReplyBytes -= request.Reply.Length;
+        request.Reply.Clear();
+    }
+
+    public void AddPush(Request request, ReadOnlySpan<byte> bytes)
+    {
+        (request.EnsureDetails().Pushes ??= new ByteBuffer()).Write(bytes);
+        ReplyBytes += bytes.Length;
+    }
+
+    public void ReleasePart(Request part)
+    {
+        ClearReply(part);
+        pool.Return(part);
+    }
+
+    public int CountUnsent()
+    {
+        var count = 0;
+        for (var request = NextToSend; request is not null; request = request.Next)
+            count += request.State == RequestState.Unsent ? 1 : 0;
+        return count;
+    }
+
+    private void Release(Request request)
+    {
+        RequestBytes -= request.Bytes.Length + Request.Overhead;
+        ReplyBytes -= request.Reply.Length;
+        if (request.Details is { } details)
+        {
+            ReplyBytes -= details.Pushes?.Length ?? 0;
+            details.Pushes?.Clear();
+            details.Parts?.ForEach(ReleasePart);
+        }
+
+        pool.Return(request);
+    }
+}

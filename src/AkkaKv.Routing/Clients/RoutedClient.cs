@@ -1,0 +1,303 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Forwarding;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>A client's connection to the router: reads its requests into the queue, sends its output, and decides when the connection ends.</summary>
+internal sealed class RoutedClient : RouterEndpoint
+{
+    /// <summary>How long a dismissed client waits for the replies that are under way, such as that to its own CLIENT KILL.</summary>
+    private const long DismissalMs = 250;
+
+    private readonly RequestParser _parser = new();
+    private readonly RequestBatch _batch = new();
+    private IRouterSocket? _socket;
+    private RoutedCommand? _unreportedCommand;
+    private long? _dismissedUntilMs;
+    private long _socketBytes;
+    private int _unparsedBytes;
+    private bool _isDue;
+    private bool _needsReview;
+    private bool _isPaused;
+    private bool _waitsForLogin;
+    private bool _takesNoRequests;
+    private bool _isInTransaction;
+
+    public RoutedClient(RouterLoop loop, long id, string address, string localAddress)
+    {
+        (Loop, Id, Address, LocalAddress) = (loop, id, address, localAddress);
+        ConnectedAtMs = ActiveAtMs = loop.NowMs;
+        Queue = new RequestQueue(loop.Requests);
+        Lanes = new ClientLanes(this);
+        Limits = new ClientLimits(this);
+        Notices = new ClientNotices(this);
+        Replies = new ReplyHandler(this);
+        Forwarder = new Forwarder(this);
+    }
+
+    public RouterLoop Loop { get; }
+
+    public long Id { get; }
+
+    public string Address { get; }
+
+    public string LocalAddress { get; }
+
+    public long ConnectedAtMs { get; }
+
+    public long ActiveAtMs { get; set; }
+
+    public ClientState State { get; } = new();
+
+    public RequestQueue Queue { get; }
+
+    public ClientLanes Lanes { get; }
+
+    public ClientLimits Limits { get; }
+
+    public ClientNotices Notices { get; }
+
+    public ReplyHandler Replies { get; }
+
+    public Forwarder Forwarder { get; }
+
+    public OutputBuffer Output { get; } = new();
+
+    /// <summary>Whether the requests that came last have a write among them. They then all use the same shared connection.</summary>
+    public bool HasWritesInInput { get; private set; }
+
+    /// <summary>Whether the client sends no more, or the router stops. A blocking command is then ended.</summary>
+    public bool IsLeaving { get; private set; }
+
+    public bool IsDismissed => _dismissedUntilMs is not null;
+
+    /// <summary>Whether the loop has forgotten the client. Replies that still come for it are dropped.</summary>
+    public bool IsGone { get; private set; }
+
+    public long UnsentBytes => _socketBytes + Output.Length;
+
+    public long HeldBytes => _unparsedBytes + Queue.RequestBytes + Queue.ReplyBytes + UnsentBytes + State.Bytes + Forwarder.Transactions.Bytes;
+
+    public override bool WantsInput => !_isPaused;
+
+    /// <summary>Only a master can say whether a new client must log in. If none does in time, large requests are read so that they can get their errors.</summary>
+    private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
+
+    public override void OnConnected(IRouterSocket socket)
+    {
+        _socket = socket;
+        Review();
+    }
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        if (_takesNoRequests || IsGone)
+            return end;
+
+        _parser.Unauthenticated = State.MustLogIn || IsLoginPending;
+        _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
+        _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
+        var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
+        (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
+        for (var i = 0; i < _batch.Count && !_takesNoRequests; i++)
+            Take(_batch[i]);
+        _batch.Clear();
+        _unparsedBytes = end - consumed;
+        if (status == ParseStatus.Error && !_takesNoRequests)
+            OnProtocolError();
+        else if (_unparsedBytes > Loop.Settings.InputBytesMax)
+            _takesNoRequests = true;
+        _isPaused = _waitsForLogin || !Limits.WantsRequests;
+        Schedule();
+        return consumed;
+    }
+
+    /// <summary>As in Redis, the requests that came before are executed and answered.</summary>
+    public override void OnEndOfInput()
+    {
+        _takesNoRequests = IsLeaving = true;
+        Review();
+    }
+
+    public override void OnClosed()
+    {
+        (_socket, _socketBytes) = (null, 0);
+        OnEndOfInput();
+    }
+
+    public override void OnDrained() => Schedule();
+
+    /// <summary>The client is advanced with the loop's next flush.</summary>
+    public void Schedule()
+    {
+        if (_isDue)
+            return;
+        _isDue = true;
+        Loop.Schedule(this);
+    }
+
+    /// <summary>Like <see cref="Schedule"/>, after a change of the masters, the connections or the time.</summary>
+    public void Review()
+    {
+        _needsReview = true;
+        Schedule();
+    }
+
+    /// <summary>Gives the client the replies whose turn it is, and sends the requests that need not wait.</summary>
+    public void Advance()
+    {
+        if (IsGone)
+            return;
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        do
+        {
+            if (_needsReview)
+                ReviewNow();
+            Forwarder.Advance();
+            Replies.Emit();
+        }
+        while (_needsReview && !IsGone);
+    }
+
+    public void Flush()
+    {
+        _isDue = false;
+        Limits.Check();
+        if (IsGone)
+            return;
+        if (_needsReview)
+            Schedule();
+        if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : _takesNoRequests && Queue.Head is null)
+        {
+            End();
+            return;
+        }
+
+        if (_socket is null)
+            Output.Clear();
+        _socket?.Send(Output);
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        if (IsDismissed)
+            Loop.ReviewAtTick(this);
+        Resume();
+    }
+
+    public void Cron()
+    {
+        if (_unreportedCommand is { } command)
+            Lanes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
+        _unreportedCommand = null;
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        Limits.Cron();
+    }
+
+    /// <summary>Drops a request, and all that the client has sent or will send behind it. The connection ends after the earlier replies.</summary>
+    public void EndAt(Request? request)
+    {
+        Queue.RemoveFrom(request);
+        _takesNoRequests = true;
+        Schedule();
+    }
+
+    /// <summary>Sends nothing more, and closes the connection after the replies that are under way.</summary>
+    /// <param name="reason">What to count; null if an operator's command is the reason.</param>
+    public void Dismiss(RouterErrorKind? reason)
+    {
+        if (IsDismissed)
+            return;
+        if (reason is { } kind)
+            Loop.Statistics.Count(kind);
+        (_dismissedUntilMs, _takesNoRequests) = (Loop.NowMs + DismissalMs, true);
+        Review();
+    }
+
+    /// <summary>Closes the connection at once.</summary>
+    public void Abort()
+    {
+        _socket?.Close();
+        Forget();
+    }
+
+    private void Take(in Arguments arguments)
+    {
+        // A web page that posts to this port must execute nothing.
+        if (WebRequest.Begins(arguments[0]))
+        {
+            _takesNoRequests = true;
+            return;
+        }
+
+        var request = Loop.Requests.Take(arguments, Loop.Shards.HasSlots);
+        request.ArrivedAtNanoseconds = Loop.NowNanoseconds;
+        Queue.Add(request);
+        var command = _unreportedCommand = request.Command;
+        HasWritesInInput |= command.MayWrite;
+        if (command.Rule.To != RouteTo.Router)
+            return;
+        _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch
+            || (_isInTransaction && command.Action is not (RouterAction.Exec or RouterAction.Discard or RouterAction.Reset or RouterAction.Unwatch));
+        _takesNoRequests = command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction);
+    }
+
+    private void OnProtocolError()
+    {
+        _waitsForLogin = _parser.IsErrorOfUnauthenticated && (Queue.Head is not null || IsLoginPending);
+        if (_waitsForLogin)
+            return;
+        var error = Loop.Requests.TakeEmpty();
+        (error.State, error.ArrivedAtNanoseconds) = (RequestState.Answered, Loop.NowNanoseconds);
+        Queue.Add(error);
+        Queue.AddReply(error, Encoding.UTF8.GetBytes($"-{_parser.ErrorMessage}\r\n"));
+        Loop.Statistics.Count(RouterErrorKind.Protocol);
+        _takesNoRequests = true;
+    }
+
+    private void ReviewNow()
+    {
+        _needsReview = false;
+        if (Loop.IsDraining && !_isInTransaction)
+            _takesNoRequests = IsLeaving = true;
+        if (IsDismissed)
+            return;
+        Lanes.Maintain();
+        Notices.Review();
+        Forwarder.Transactions.Review();
+    }
+
+    private void Resume()
+    {
+        foreach (var lane in Lanes.All)
+            lane.Own?.ResumeIfPossible();
+
+        _waitsForLogin &= Queue.Head is not null || IsLoginPending;
+        if (_waitsForLogin && IsLoginPending)
+            Loop.ReviewAtTick(this);
+        if (!_isPaused || _waitsForLogin || !Limits.WantsRequests)
+            return;
+        _isPaused = false;
+        _socket?.ResumeInput();
+    }
+
+    private void End()
+    {
+        if (IsDismissed && _socketBytes > 0)
+            _socket?.Close();
+        else
+            _socket?.SendAndClose(Output);
+        Forget();
+    }
+
+    private void Forget()
+    {
+        if (IsGone)
+            return;
+        IsGone = true;
+        Output.Clear();
+        Lanes.Disconnect();
+        Limits.Release();
+        Loop.Remove(this);
+    }
+}

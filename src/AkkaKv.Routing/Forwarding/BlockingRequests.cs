@@ -1,0 +1,82 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Sends requests that wait at their master so that they can go on at another: for the rest of their time, and for the same stream entries.</summary>
+internal static class BlockingRequests
+{
+    /// <summary>Whether a request outside a transaction may wait.</summary>
+    public static bool Blocks(RoutedClient client, Request request) =>
+        request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTime.HasBlock(client.Loop.Requests.Parse(request)));
+
+    /// <summary>Whether asking again means the same. <c>$</c> would mean a later entry.</summary>
+    public static bool CanRepeat(RoutedClient client, Request request) =>
+        request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
+
+    public static void Write(RoutedClient client, Request request, OwnConnection connection)
+    {
+        var (details, nowMs) = (request.EnsureDetails(), client.Loop.NowMs);
+        var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
+
+        // The master must count the writes that came on shared connections.
+        if (request.Command.Rule.To == RouteTo.WrittenShards && connection.IsTrusted)
+            connection.Ask(Words.Routed(Words.Number(client.Id)).View);
+        if (request.Command.Name == "xread" && details.Resolved is null && connection.IsTrusted)
+            Resolve(details, arguments, connection);
+        if (details.WaitsUntilMs is { } untilMs and not BlockingTime.Endless)
+            BlockingTime.WriteRest(connection.Output, arguments, untilMs - nowMs);
+        else
+            RequestWriter.Write(connection.Output, arguments);
+        details.WaitsUntilMs ??= BlockingTime.EndOf(arguments, nowMs);
+    }
+
+    /// <summary>Ends the wait of a client that is leaving.</summary>
+    public static void End(RoutedClient client, Request request)
+    {
+        foreach (var unit in request.Details?.Parts ?? [request])
+        {
+            if (unit is not { State: RequestState.Sent, Lane: { Current: { } connection } lane })
+                continue;
+            if (connection.IsTrusted && lane.Shard.Control is { IsUsable: true } control)
+                control.Unblock(client.Id);
+            else if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLoop.TickInterval.TotalNanoseconds)
+                connection.Close();
+        }
+    }
+
+    /// <summary>Asks for each stream's last id just before the XREAD.</summary>
+    private static void Resolve(RequestDetails details, in Arguments arguments, OwnConnection connection)
+    {
+        var places = FindLastEntryIds(arguments);
+        var (words, left) = (arguments.ToList(), places.Count);
+        foreach (var (key, id) in places)
+        {
+            connection.Ask(Words.Routed("LASTID", arguments.Text(key)).View, reply =>
+            {
+                if (reply.IsNull || reply.IsError)
+                    return;
+                words[id] = reply.Bytes;
+                if (--left == 0)
+                    details.Resolved = new OwnedArguments([.. words]);
+            });
+        }
+    }
+
+    private static List<(int Key, int Id)> FindLastEntryIds(in Arguments arguments)
+    {
+        var first = 1;
+        while (first < arguments.Count && !arguments.Is(first++, "STREAMS"u8))
+            continue;
+        var (count, places) = ((arguments.Count - first) / 2, new List<(int, int)>());
+        for (var i = first; i < first + count; i++)
+        {
+            if (arguments.Is(i + count, "$"u8))
+                places.Add((i, i + count));
+        }
+
+        return places;
+    }
+}

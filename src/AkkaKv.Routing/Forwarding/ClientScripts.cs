@@ -1,0 +1,53 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Learns the scripts of one client's requests, and brings them to the masters at which it names them.</summary>
+internal sealed class ClientScripts(RoutedClient client)
+{
+    private RouterScripts Scripts => client.Loop.Common.Scripts;
+
+    /// <summary>Whether a request has to wait for all earlier ones: it may publish, or it names a script that one of them may bring.</summary>
+    public bool MustWait(Request request, Lane lane)
+    {
+        if (client.Lanes.InFlight == lane.InFlight)
+            return false;
+        var arguments = client.Loop.Requests.Parse(request);
+        return request.Command.Action == RouterAction.NameScript
+            ? Scripts.FindByDigest(arguments[1]) is null or { MayPublish: true }
+            : Scripts.FindByText(arguments[1]) is { MayPublish: true };
+    }
+
+    /// <summary>To be called before a request is written to a connection.</summary>
+    public void Prepare(OwnConnection connection, RoutedCommand command, in Arguments arguments)
+    {
+        if (command.Action != RouterAction.NameScript)
+            return;
+        var (first, end) = command.Row!.Parent is null ? (1, 2) : (2, arguments.Count);
+        for (var i = first; i < end; i++)
+        {
+            if (Scripts.FindByDigest(arguments[i]) is { } script)
+                connection.Load(script);
+        }
+    }
+
+    public void OnAnswered(Request request)
+    {
+        client.State.UsesScripts = true;
+        var reply = request.Reply.Span;
+        if (request.Command.Action == RouterAction.FlushScripts && !RouterErrors.IsError(reply))
+            Scripts.Clear();
+        if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || (request.IsQueued && request.Lane is null))
+            return;
+        var isLoaded = request.Command.Row!.Parent is not null;
+        Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
+    }
+
+    /// <summary>Masters take the router's scripts unchecked, so a user who may only run EVALSHA must not be able to bring one.</summary>
+    private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
+        reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || reply.StartsWith("-UNKNOWNOUTCOME "u8) || reply.StartsWith("-ERR unknown "u8)
+        || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);
+}

@@ -1,0 +1,234 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Where a client stands between WATCH, MULTI and EXEC. Commands are queued at a master as they come, so that the client reads the master's own errors.</summary>
+internal sealed class ClientTransactions(RoutedClient client)
+{
+    /// <summary>The transaction that the next request would belong to.</summary>
+    public RoutedTransaction? Open { get; private set; }
+
+    public Watch? Watch { get; private set; }
+
+    /// <summary>Whether this login has had a MULTI accepted. Until then the router waits to see whether the commands behind one are queued or run.</summary>
+    public bool MayPipeline { get; set; }
+
+    public long Bytes => Open?.Log.Length ?? 0;
+
+    /// <summary>Takes note of a request, in the client's order. Returns the error for one that cannot be part of the open transaction.</summary>
+    public RouterError? Plan(Request request)
+    {
+        var action = request.Command.Action;
+        if (Open is not { } open)
+        {
+            if (action == RouterAction.Multi)
+                Add(request, Open = new RoutedTransaction(Watch) { ExpectedSlot = FindNextSlot(request) });
+            return action == RouterAction.Watch && Crosses(Watch?.Slot ?? Request.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
+        }
+
+        if (action is RouterAction.Reset or RouterAction.Quit)
+            return null;
+        (request.Transaction, request.TransactionOffset) = (open, open.Log.Length);
+        if (action == RouterAction.Exec)
+            (Open, Watch) = (null, null);
+        if (action is RouterAction.Exec or RouterAction.Discard or RouterAction.Multi or RouterAction.Watch)
+            return null;
+        var arguments = client.Loop.Requests.Parse(request);
+        if (FindRefusal(open, request, arguments) is { } refusal)
+            return refusal;
+        open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
+        open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestEffects.Reads;
+        if (request.Command.ChangesState)
+            (open.StateChanges ??= []).Add((open.CommandCount, new OwnedArguments(arguments)));
+        open.CommandCount++;
+        Add(request, open);
+        return null;
+    }
+
+    /// <summary>The slot of the first key of this request or, for MULTI, of its transaction, as far as that has arrived.</summary>
+    public static int FindNextSlot(Request request)
+    {
+        var isInTransaction = request.Command.Action == RouterAction.Multi;
+        for (var next = request; next is { Command.Action: not (RouterAction.Exec or RouterAction.Discard) }; next = next.Next)
+        {
+            if (next.Slot >= 0 || !isInTransaction)
+                return next.Slot;
+        }
+
+        return Request.NoSlot;
+    }
+
+    public Lane LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
+        ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
+        : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
+
+    /// <summary>Whether a request can follow on a connection without its transaction being queued there again.</summary>
+    public static bool Continues(Request request, OwnConnection connection) => connection.OpenTransaction is var (open, length)
+        ? open == request.Transaction && length == request.TransactionOffset
+        : request.TransactionOffset == 0 || request.Transaction is null;
+
+    /// <summary>Ends a transaction that is open on the connection, unless the request continues it.</summary>
+    public void DiscardOther(Request request, OwnConnection connection)
+    {
+        if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
+            Discard(connection);
+    }
+
+    /// <summary>Queues the request's transaction up to it, if the connection does not have that.</summary>
+    public void Prepare(Request request, OwnConnection connection)
+    {
+        if (request.Transaction is not { } transaction || Continues(request, connection))
+            return;
+        if (transaction.Connection is { } former && former.OpenTransaction?.Transaction == transaction)
+            Discard(former);
+        transaction.Watch?.IsLost = true;
+        transaction.IsBrokenElsewhere |= transaction.IsBroken;
+        var earlier = new RequestBatch();
+        new RequestParser { BulkLengthMax = int.MaxValue }.Parse(transaction.Log.Array, 0, request.TransactionOffset, earlier, out _);
+        connection.Repeat(new OwnedArguments(earlier[0]));
+        for (var i = 1; i < earlier.Count; i++)
+        {
+            client.Forwarder.Scripts.Prepare(connection, RoutedCommand.Of(earlier[i]), earlier[i]);
+            connection.Ask(earlier[i]);
+        }
+    }
+
+    public static void OnSent(Request request, OwnConnection connection)
+    {
+        if (request.Transaction is not { } transaction)
+            return;
+        var action = request.Command.Action;
+        var isLogged = request.TransactionOffset == 0 || action is not (RouterAction.Discard or RouterAction.Multi or RouterAction.Watch);
+        transaction.Connection = connection;
+        connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
+    }
+
+    /// <summary>Answers an EXEC that must not reach a master. Returns false if it may.</summary>
+    public bool TryFailExec(Request exec, OwnConnection connection)
+    {
+        var transaction = exec.Transaction!;
+        var continues = Continues(exec, connection);
+        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !continues);
+        if (!isBroken && (transaction.Watch is not { } watch || (continues && !watch.IsLost && watch.Connection == connection)))
+            return false;
+        if (isBroken || transaction.IsBroken)
+            client.Replies.Fail(exec, RouterErrors.ExecAbort);
+        else
+            client.Replies.Answer(exec, client.Replies.NullArray);
+        return true;
+    }
+
+    public void OnAnswered(Request request, bool isError)
+    {
+        var (action, transaction) = (request.Command.Action, request.Transaction);
+        if (transaction is null)
+            OnAnsweredOutside(request, isError);
+        else if (request.TransactionOffset == 0)
+            OnMultiAnswered(transaction, isError);
+        else if (action == RouterAction.Exec || (action == RouterAction.Discard && !isError))
+            End(transaction, isOverAtMaster: request.Lane is not null);
+        else if (isError && action is not (RouterAction.Multi or RouterAction.Watch))
+            (transaction.IsBroken, transaction.IsBrokenElsewhere) = (true, transaction.IsBrokenElsewhere || request.Lane is null);
+    }
+
+    /// <summary>A watch is lost when its slot moves, even if it comes back.</summary>
+    public void Review()
+    {
+        if (Watch is { Slot: >= 0 } watch && client.Loop.Shards.OwnerOf(watch.Slot) != watch.Connection.Shard)
+            watch.IsLost = true;
+    }
+
+    private static bool Crosses(int slot, int next) => next == Request.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
+
+    private static void Add(Request request, RoutedTransaction transaction)
+    {
+        request.Transaction = transaction;
+        request.TransactionOffset = transaction.Log.Length;
+        transaction.Log.Write(request.Bytes.Span);
+    }
+
+    private RouterError? FindRefusal(RoutedTransaction open, Request request, in Arguments arguments)
+    {
+        // With several confirmations, Redis's own reply to EXEC is not valid RESP.
+        var action = request.Command.Action;
+        if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
+            return RouterErrors.NotInTransaction;
+        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor)
+            return RouterErrors.SeveralShardsInTransaction;
+        return Crosses(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
+    }
+
+    private void OnMultiAnswered(RoutedTransaction transaction, bool isError)
+    {
+        MayPipeline = !isError;
+        if (!isError)
+            return;
+        transaction.Connection?.OpenTransaction = null;
+        Open = Open == transaction ? null : Open;
+
+        // The user has just lost the right to MULTI. The commands behind it have run, and the router took them for queued.
+        if (transaction.CommandCount > 0)
+            client.Dismiss(RouterErrorKind.StateLost);
+    }
+
+    private void OnAnsweredOutside(Request request, bool isError)
+    {
+        if (isError)
+            return;
+        switch (request.Command.Action)
+        {
+            case RouterAction.Watch when request.Lane?.Current is OwnConnection connection:
+                if (Watch?.Connection != connection)
+                    Watch = new Watch(connection, request.Slot) { IsLost = Unwatch(Watch) };
+                break;
+            case RouterAction.Unwatch:
+                Watch = null;
+                break;
+            case RouterAction.Reset:
+                (request.Lane?.Current as OwnConnection)?.OpenTransaction = null;
+                (Open, Watch) = (null, null);
+                break;
+        }
+    }
+
+    private void End(RoutedTransaction transaction, bool isOverAtMaster)
+    {
+        if (Open == transaction)
+            (Open, Watch) = (null, null);
+        if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
+        {
+            if (isOverAtMaster)
+                connection.OpenTransaction = null;
+            else
+                Discard(connection);
+        }
+
+        // A watch that stayed behind would fail a later transaction there.
+        if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
+            Unwatch(watch);
+    }
+
+    /// <summary>Returns whether there was a watch.</summary>
+    private static bool Unwatch(Watch? watch)
+    {
+        if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
+            connection.Repeat(Words.Of("UNWATCH"));
+        return watch is not null;
+    }
+
+    private void Discard(OwnConnection connection)
+    {
+        if (connection.OpenTransaction is not var (open, _))
+            return;
+        connection.OpenTransaction = null;
+        open.Watch?.IsLost = true;
+        if (Watch?.Connection == connection)
+            Watch.IsLost = true;
+        if (connection.State == ConnectionState.Ready)
+            connection.Repeat(Words.Of("DISCARD"));
+    }
+}

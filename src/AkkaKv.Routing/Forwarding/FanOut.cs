@@ -1,0 +1,159 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Merging;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Makes the parts of a request for several shards, and one reply of theirs.</summary>
+internal sealed class FanOut(RoutedClient client)
+{
+    private ShardTable Shards => client.Loop.Shards;
+
+    private RequestPool Pool => client.Loop.Requests;
+
+    /// <summary>Whether a request outside a transaction has parts.</summary>
+    public bool Applies(Request request) => Shards.HasSlots && request.Command.Rule.To switch
+    {
+        RouteTo.SplitKeys => request.Slot == Request.SeveralSlots,
+        RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Cursor => request.Slot == Request.NoSlot,
+        _ => false,
+    };
+
+    /// <summary>The request's parts, by the present slot map. Those that are answered stay as they are.</summary>
+    public List<Request> MakeParts(Request request)
+    {
+        var details = request.EnsureDetails();
+        var rule = request.Command.Rule;
+        if (details.Parts is not { } parts)
+        {
+            parts = details.Parts = [];
+            if (rule.To == RouteTo.SplitKeys)
+                Split(request, keyIndexes: null);
+            else if (rule.To == RouteTo.Cursor)
+                AddScan(request);
+        }
+        else if (rule.To == RouteTo.SplitKeys && details.PartsVersion != Shards.Version)
+        {
+            List<int> keyIndexes = [.. parts.Where(IsUnsent).SelectMany(part => part.Details!.KeyIndexes!).Order()];
+            RemoveUnsent(parts);
+            Split(request, keyIndexes);
+        }
+
+        if (rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards)
+            ChooseShards(request, parts);
+        details.PartsVersion = Shards.Version;
+        return parts;
+    }
+
+    public void OnPartAnswered(Request request)
+    {
+        var details = request.Details!;
+        if (!details.Parts!.TrueForAll(part => part.State == RequestState.Answered))
+            return;
+        var merged = new ByteBuffer();
+        if (details.Cursor is { } cursor)
+            cursor.WriteReply(details.Parts[0].Reply.Span, Shards.Map!, merged);
+        else
+            ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged);
+        if (merged.Span.StartsWith("-UNKNOWNOUTCOME The command may have taken effect at some"u8))
+            client.Loop.Statistics.Count(RouterErrorKind.UnknownOutcome);
+        client.Replies.Answer(request, merged.Span);
+        merged.Clear();
+    }
+
+    private static bool IsUnsent(Request part) => part.State == RequestState.Unsent;
+
+    /// <summary>Shards come and go while a request waits. One that has answered is not asked again.</summary>
+    private void ChooseShards(Request request, List<Request> parts)
+    {
+        var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
+        {
+            RouteTo.LiveShards => shard is { IsInUse: true, IsUp: true },
+            RouteTo.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
+            _ => shard.IsInUse,
+        }).Select(client.Lanes.Of).ToList();
+        foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.Lane!)).ToArray())
+        {
+            parts.Remove(part);
+            client.Queue.ReleasePart(part);
+        }
+
+        if (parts.Count == 0 && wanted.Count == 0)
+            wanted.Add(client.Lanes.Home!);
+        if (!parts.TrueForAll(IsUnsent))
+            return;
+
+        // The home comes first: its reply is the one that describes a single server.
+        foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
+            AddPart(request, lane).Bytes.Write(request.Bytes.Span);
+    }
+
+    /// <summary>Each shard gets its keys, each with the arguments up to the next key.</summary>
+    private void Split(Request request, List<int>? keyIndexes)
+    {
+        var arguments = Pool.Parse(request);
+        var keys = Pool.FindKeys(request.Command.Row!, arguments);
+        var step = keys[1].Position - keys[0].Position;
+        if ((arguments.Count - keys[0].Position) % step != 0)
+        {
+            // The last key has no value. Given only a key, a master says what is wrong.
+            var wrong = AddPart(request, client.Lanes.Home!);
+            RequestWriter.Write(wrong.Bytes, Words.Of(arguments.Text(0), arguments.Text(1)).View);
+            wrong.Details!.KeyIndexes = [];
+            return;
+        }
+
+        var slots = keys.ConvertAll(key => KeySlot.Of(arguments[key.Position]));
+        foreach (var group in (keyIndexes ?? Enumerable.Range(0, keys.Count)).GroupBy(index => Shards.OwnerOf(slots[index])))
+        {
+            var part = AddPart(request, client.Lanes.Of(group.Key));
+            var indexes = part.Details!.KeyIndexes = [.. group];
+            part.Slot = indexes.TrueForAll(index => slots[index] == slots[indexes[0]]) ? slots[indexes[0]] : Request.SeveralSlots;
+            RequestWriter.WriteHeader(part.Bytes, 1 + (indexes.Count * step));
+            RequestWriter.WriteArgument(part.Bytes, arguments[0]);
+            foreach (var index in indexes)
+            {
+                for (var i = 0; i < step; i++)
+                    RequestWriter.WriteArgument(part.Bytes, arguments[keys[index].Position + i]);
+            }
+        }
+    }
+
+    private void AddScan(Request request)
+    {
+        var (arguments, map) = (Pool.Parse(request), Shards.Map!);
+        if (!ShardCursor.TryParse(arguments[1], map, out var cursor))
+        {
+            AddPart(request, client.Lanes.Home!).Bytes.Write(request.Bytes.Span);
+            return;
+        }
+
+        // A shard without slots has nothing to show, and may be gone. If none follows, the last one is scanned again.
+        if (!map.HasSlots(cursor.Shard))
+            cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };
+        var words = arguments.ToList();
+        words[1] = Encoding.ASCII.GetBytes(cursor.Position.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        request.Details!.Cursor = cursor;
+        RequestWriter.Write(AddPart(request, client.Lanes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedArguments([.. words]).View);
+    }
+
+    private Request AddPart(Request request, Lane lane)
+    {
+        var part = Pool.TakeEmpty();
+        (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks, request.HasCaching, request);
+        request.Details!.Parts!.Add(part);
+        return part;
+    }
+
+    private void RemoveUnsent(List<Request> parts)
+    {
+        var unsent = parts.FindAll(IsUnsent);
+        parts.RemoveAll(IsUnsent);
+        unsent.ForEach(client.Queue.ReleasePart);
+    }
+}

@@ -1,0 +1,295 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Sends a client's requests to the masters, in order, as soon as each may go. Every request takes this path, with one shard or with many.</summary>
+/// <remarks>
+/// Requests for different shards overtake each other. A request that changes the client's state, waits, or concerns all shards runs alone instead: the earlier ones are answered before it is
+/// sent, and it is answered before the next is sent.
+/// </remarks>
+internal sealed class Forwarder
+{
+    /// <summary>Even with a park timeout of 0, a connection may take this long to be made.</summary>
+    private const long ConnectMinMs = 100;
+
+    /// <summary>The pause before a request is sent again that was refused twice.</summary>
+    private const long RetryPauseMs = 20;
+
+    private readonly RoutedClient _client;
+    private readonly RouterLoop _loop;
+    private readonly RequestPlanner _planner;
+    private readonly RequestSender _sender;
+
+    /// <summary>The request that must be answered before another is sent.</summary>
+    private Request? _barrier;
+    private OwnConnection? _checking;
+    private long _sentByVersion;
+    private long _pausedUntilMs = long.MinValue;
+    private long _unblockAtMs = long.MinValue;
+
+    public Forwarder(RoutedClient client)
+    {
+        (_client, _loop) = (client, client.Loop);
+        Transactions = new ClientTransactions(client);
+        Scripts = new ClientScripts(client);
+        Sync = new StateSync(client);
+        FanOut = new FanOut(client);
+        _planner = new RequestPlanner(client, Transactions);
+        _sender = new RequestSender(client);
+    }
+
+    public ClientTransactions Transactions { get; }
+
+    public ClientScripts Scripts { get; }
+
+    public StateSync Sync { get; }
+
+    public FanOut FanOut { get; }
+
+    /// <summary>A request was refused or lost. Nothing is sent until <see cref="Recovery"/> has run.</summary>
+    public bool NeedsRecovery { get; set; }
+
+    private ClientLanes Lanes => _client.Lanes;
+
+    private RequestQueue Queue => _client.Queue;
+
+    public bool HasWaitedTooLong(long sinceMs) => _loop.NowMs - sinceMs >= Math.Max(_loop.Limits.ParkTimeoutMs, ConnectMinMs);
+
+    public void ForgetCaching() => _planner.ForgetCaching();
+
+    public void OnRemoved(Request request)
+    {
+        if (_barrier == request)
+            _barrier = null;
+    }
+
+    public void Advance()
+    {
+        if (NeedsRecovery && !TryRecover())
+            return;
+        Sync.Advance();
+        while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsGone)
+        {
+            _barrier = null;
+            if (request.State == RequestState.Unsent && !TrySend(request))
+                break;
+
+            // The request may have ended the queue.
+            if (Queue.NextToSend == request)
+                Queue.NextToSend = request.Next;
+        }
+
+        if (_client.IsLeaving && _barrier is { Blocks: true, State: RequestState.Sent } blocked)
+            EndWait(blocked);
+    }
+
+    private bool TryRecover()
+    {
+        if (Lanes.InFlight > 0)
+            return false;
+        NeedsRecovery = false;
+        if (new Recovery(_client).Run())
+            _pausedUntilMs = _loop.NowMs + RetryPauseMs;
+        _barrier = Sync.Pending;
+        return true;
+    }
+
+    private void EndWait(Request blocked)
+    {
+        // The request may not have reached its master yet, so this is repeated.
+        if (_loop.NowMs >= _unblockAtMs)
+        {
+            _unblockAtMs = _loop.NowMs + RetryPauseMs;
+            BlockingRequests.End(_client, blocked);
+        }
+
+        _loop.ReviewAtTick(_client);
+    }
+
+    /// <summary>Returns false if the request has to wait, and with it all behind it.</summary>
+    private bool TrySend(Request request)
+    {
+        // By a new slot map, a request could overtake one that the slot's former owner is about to refuse.
+        if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
+            return false;
+        _sentByVersion = _loop.Shards.Version;
+        if (_loop.NowMs < _pausedUntilMs)
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        if (request.Command.Action == RouterAction.Quit)
+        {
+            _planner.Plan(request);
+            _client.Replies.Answer(request, "+OK\r\n"u8);
+            return true;
+        }
+
+        if (!Lanes.IsAdmitted)
+            return Lanes.InFlight == 0 && WaitOrGiveUp(request, Lanes.Home);
+        if (!request.IsPlanned)
+            _planner.Plan(request);
+        if (request.State != RequestState.Unsent)
+            return true;
+        if (_sender.TryTunnel(request))
+            return true;
+        var runsAlone = RunsAlone(request);
+        if (runsAlone && Lanes.InFlight > 0)
+            return false;
+        var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
+        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request)))
+            _barrier = request;
+        return isSent;
+    }
+
+    private bool RunsAlone(Request request) => request.Transaction is not null
+        ? request.Command.Action == RouterAction.Discard
+        : request.Blocks || (request.Command.Rule.To == RouteTo.Router ? request.Command.Action != RouterAction.Caching
+            : request.Command.Action == RouterAction.Replication || (request.Command.Rule.To != RouteTo.SplitKeys && FanOut.Applies(request)));
+
+    /// <summary>Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still served.</summary>
+    private bool IsBarrier(Request request) => request.Transaction is { } transaction
+        ? request.IsQueued ? request.TransactionOffset == 0 && !Transactions.MayPipeline : transaction.StateChanges is not null
+        : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
+
+    private bool TrySendWhole(Request request)
+    {
+        if (request is { Command.Action: RouterAction.ReplyMode, Transaction: null })
+        {
+            if (!TryCheckRights(request))
+                return false;
+            if (request.State == RequestState.Unsent)
+                _planner.ObeyReplyMode(request);
+            return true;
+        }
+
+        var lane = ChooseLane(request);
+        if (MustFollowOtherShards(request, lane) || _sender.MustDrain(request, lane))
+            return false;
+        if (_sender.FindConnection(request, lane) is not { } connection)
+            return WaitOrGiveUp(request, lane);
+        return _sender.TrySend(request, lane, connection);
+    }
+
+    /// <summary>No part is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
+    private bool TrySendParts(Request request)
+    {
+        var parts = FanOut.MakeParts(request);
+        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RouteTo.SplitKeys } && parts.Count > 1
+            && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
+        if (mayBeDeniedInPart && !TryCheckRights(request))
+            return false;
+        if (request.State != RequestState.Unsent)
+            return true;
+        var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
+        if (unsent.Exists(part => _sender.MustDrain(part, part.Lane!)))
+            return false;
+        var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.Lane!));
+        if (connections.Contains(null))
+            return unsent.Where((_, i) => connections[i] is null).Select(part => part.Lane).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+        request.State = RequestState.Sent;
+        for (var i = 0; i < unsent.Count; i++)
+            _sender.TrySend(unsent[i], unsent[i].Lane!, connections[i]!);
+        if (unsent.Count == 0)
+            FanOut.OnPartAnswered(request);
+        return true;
+    }
+
+    private Lane ChooseLane(Request request)
+    {
+        if (request.Transaction is { } transaction)
+            return Transactions.LaneOf(transaction);
+        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactions.FindNextSlot(next) : request.Slot;
+        if (slot >= 0)
+            return Lanes.Of(_loop.Shards.OwnerOf(slot));
+        if (request.Command.Action == RouterAction.Unwatch && Transactions.Watch?.Connection is { IsUsable: true } watching)
+            return watching.Lane;
+
+        // A script without keys runs at the same shard for every client.
+        return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
+    }
+
+    private bool MustFollowOtherShards(Request request, Lane lane) => request.Command.Action switch
+    {
+        RouterAction.Publish => Lanes.InFlight > lane.InFlight,
+        RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
+        _ => false,
+    };
+
+    /// <summary>Has a master check the user's rights for a request that no single master gets whole. Returns false until the answer is there; a denial answers the request.</summary>
+    private bool TryCheckRights(Request request)
+    {
+        if (request.Details is { IsChecked: true })
+            return true;
+        if (_checking is { State: ConnectionState.Ready })
+            return false;
+        if (Lanes.Home!.Own is not { IsUsable: true } home)
+            return WaitOrGiveUp(request, Lanes.Home);
+        if (!home.IsTrusted)
+            return true;
+        var (details, generation) = (request.EnsureDetails(), request.Generation);
+        (_checking = home).Ask(Words.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
+        {
+            (_checking, details.IsChecked) = (null, true);
+            if (reply.IsError && request.Generation == generation)
+                _client.Replies.Answer(request, [(byte)'-', .. reply.Bytes, .. "\r\n"u8]);
+            _client.Schedule();
+        });
+        return false;
+    }
+
+    /// <summary>There is no connection for a request. Returns true if it has waited too long, and is answered.</summary>
+    private bool WaitOrGiveUp(Request request, Lane? lane)
+    {
+        var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
+
+        // One shard that stays down must not hold up the client's requests for the others.
+        if (lane is { Shard.IsUp: false } && _loop.Shards.PickLive(0) is not null)
+            sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);
+
+        // A master that has accepted the connection is only busy, or paused.
+        var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
+        if (lane?.Refusal is null && (isBusy || !HasWaitedTooLong(sinceMs)))
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        // Giving up may drop later requests.
+        if (Lanes.InFlight > 0 && request.Command.Rule.To == RouteTo.Router)
+            return false;
+        GiveUp(request, lane?.Refusal is { } refusal ? RouterErrors.ConnectionRefused(refusal) : RouterErrors.NoMaster);
+        return true;
+    }
+
+    private void GiveUp(Request request, RouterError error)
+    {
+        if (!request.IsPlanned)
+            _planner.Plan(request);
+        if (request.State != RequestState.Unsent)
+            return;
+        if (request.Details?.Parts is { Count: > 0 } parts)
+        {
+            parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));
+            return;
+        }
+
+        // A worker whose wait was interrupted takes an error for the end of its work.
+        if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RouteTo.WrittenShards })
+        {
+            _client.Replies.Answer(request, _client.Replies.NullArray);
+            return;
+        }
+
+        _client.Replies.Fail(request, error);
+
+        // What comes behind it would run as another user, in another database, or outside its transaction.
+        var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
+        if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch || request.Command.Name is "select" or "client|tracking")))
+            _client.EndAt(request.Next);
+    }
+}

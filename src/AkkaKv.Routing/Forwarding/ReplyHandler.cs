@@ -1,0 +1,203 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Takes the masters' replies and messages for one client, and gives them to it in the order of its requests.</summary>
+internal sealed class ReplyHandler(RoutedClient client)
+{
+    /// <summary>Up to this size a reply is passed on only when it is whole, so that a lost connection does not cut it off.</summary>
+    private const int WholeReplyMax = 64 * 1024;
+
+    /// <summary>A buffer is one array.</summary>
+    private const int BufferedMax = 2_000_000_000;
+
+    public ReadOnlySpan<byte> NullArray => client.State.IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8;
+
+    private RequestQueue Queue => client.Queue;
+
+    /// <summary>A piece of a request's reply has come.</summary>
+    public void OnReply(MasterConnection connection, Request request, ReadOnlySpan<byte> piece, bool isComplete)
+    {
+        if (client.IsGone)
+            return;
+        client.Schedule();
+        if (isComplete)
+            request.Lane!.OnSettled();
+        var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
+        if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
+        {
+            // The usual case needs no copy.
+            client.Output.Write(piece);
+            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : piece.Length);
+            request.State = RequestState.Answered;
+            RemoveHead();
+            return;
+        }
+
+        if ((long)request.Reply.Length + piece.Length > BufferedMax)
+        {
+            client.Abort();
+            return;
+        }
+
+        Queue.AddReply(request, piece);
+        if (isComplete)
+        {
+            OnComplete(connection, request);
+        }
+        else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMax))
+        {
+            request.IsStreaming = true;
+            client.Output.Write(request.Reply.Span);
+            Queue.ClearReply(request);
+        }
+    }
+
+    /// <summary>The connection has ended without the whole reply.</summary>
+    public void OnLost(Request request)
+    {
+        if (client.IsGone)
+            return;
+        request.Lane!.OnSettled();
+        request.State = RequestState.Lost;
+        Queue.ClearReply(request);
+        client.Forwarder.NeedsRecovery = true;
+        client.Schedule();
+        if (request.IsStreaming)
+            client.Dismiss(RouterErrorKind.StateLost);
+    }
+
+    /// <summary>A whole message. It must not overtake a reply of the same connection: an invalidation would otherwise come before the value that it is about.</summary>
+    public void OnPush(OwnConnection? connection, ReadOnlySpan<byte> message)
+    {
+        var sync = client.Forwarder.Sync;
+        Push(message, behind: sync is { Pending: { } pending, HoldsMessages: true } ? pending : connection?.LastAnswered);
+    }
+
+    /// <summary>A message that follows all replies that masters have given so far.</summary>
+    public void PushLast(ReadOnlySpan<byte> message)
+    {
+        Request? last = null;
+        for (var request = Queue.Head; request is not null && request != Queue.NextToSend; request = request.Next)
+            last = request.State != RequestState.Sent || !request.Blocks ? request : last;
+        Push(message, last);
+    }
+
+    /// <summary>The router answers a request itself.</summary>
+    public void Answer(Request request, ReadOnlySpan<byte> reply)
+    {
+        Queue.ClearReply(request);
+        Queue.AddReply(request, reply);
+        request.Lane = null;
+        Finish(request, origin: null);
+    }
+
+    public void Fail(Request request, RouterError error)
+    {
+        client.Loop.Statistics.Count(error.Kind);
+        Answer(request, error.Reply);
+    }
+
+    /// <summary>The request's reply is final.</summary>
+    public void Finish(Request request, OwnConnection? origin)
+    {
+        request.State = RequestState.Answered;
+        if (request.Root != request)
+        {
+            client.Forwarder.FanOut.OnPartAnswered(request.Root);
+            return;
+        }
+
+        var action = request.Command.Action;
+        if (request.Transaction is not null || action is RouterAction.Watch or RouterAction.Unwatch or RouterAction.Reset)
+            client.Forwarder.Transactions.OnAnswered(request, RouterErrors.IsError(request.Reply.Span));
+        if (action is RouterAction.DefineScript or RouterAction.NameScript or RouterAction.FlushScripts)
+            client.Forwarder.Scripts.OnAnswered(request);
+        else if (action == RouterAction.Configure)
+            OnConfigured();
+        else if (origin is not null && (request.Transaction is { } transaction ? action == RouterAction.Exec && transaction.StateChanges is not null : request.Command.ChangesState))
+            client.Forwarder.Sync.OnAnswered(request, origin);
+    }
+
+    /// <summary>Writes the replies whose turn it is.</summary>
+    public void Emit()
+    {
+        while (Queue.Head is { State: RequestState.Answered } head && !client.IsGone)
+        {
+            // Confirmations of subscriptions are messages, which CLIENT REPLY does not suppress.
+            if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
+                client.Output.Write(head.Reply.Span);
+            RemoveHead();
+        }
+    }
+
+    private void Push(ReadOnlySpan<byte> message, Request? behind)
+    {
+        if (client.IsGone)
+            return;
+        if ((behind ?? (Queue.Head is { IsStreaming: true } streaming ? streaming : null)) is { } earlier)
+            Queue.AddPush(earlier, message);
+        else
+            client.Output.Write(message);
+        client.Schedule();
+    }
+
+    private void RemoveHead()
+    {
+        var head = Queue.Head!;
+        if (head.Details?.Pushes is { } pushes)
+            client.Output.Write(pushes.Span);
+        if (!head.Blocks)
+            client.Loop.Statistics.RecordLatency(client.Loop.NowNanoseconds - head.ArrivedAtNanoseconds);
+        client.ActiveAtMs = client.Loop.NowMs;
+        client.Forwarder.OnRemoved(head);
+        Queue.RemoveHead();
+    }
+
+    private void OnComplete(MasterConnection connection, Request request)
+    {
+        var reply = request.IsStreaming ? default : request.Reply.Span;
+        var own = connection as OwnConnection;
+        own?.LastAnswered = request.Root;
+        if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
+        {
+            request.State = RequestState.Refused;
+            client.Forwarder.NeedsRecovery = true;
+            return;
+        }
+
+        if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
+        {
+            // The router has ended the wait itself.
+            request.State = RequestState.Lost;
+            client.Forwarder.NeedsRecovery = true;
+            return;
+        }
+
+        if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
+            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
+
+        // Recovery may still decide that this reply came too early.
+        if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
+            request.State = RequestState.Syncing;
+        else
+            Finish(request, own);
+    }
+
+    private void OnExecuted(MasterConnection connection, Request request, int replyLength)
+    {
+        client.Limits.OnReply(replyLength);
+        if (Recovery.MayWrite(request))
+            request.Lane!.OnWritten(connection);
+    }
+
+    private void OnConfigured()
+    {
+        const long ReportedWithinMs = 2_000;
+        client.Loop.Common.UsersChangeUntilMs = client.Loop.NowMs + ReportedWithinMs;
+        client.Loop.Shards.AskForSettings();
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Decides, once and in the client's order, what a request means after the earlier ones: its transaction, its reply mode, and whether the router refuses it.</summary>
+internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
+{
+    private readonly ReplyFilter _filter = new();
+    private bool _hasCaching;
+    private bool _isReplica;
+
+    public void ForgetCaching() => _hasCaching = false;
+
+    /// <summary>May answer the request.</summary>
+    public void Plan(Request request)
+    {
+        var command = request.Command;
+        if (command.Action == RouterAction.Reset)
+            _filter.Reset();
+        (request.IsPlanned, request.IsMuted, request.HasCaching) = (true, _filter.TakeNext(), _hasCaching);
+        if (_hasCaching && command.Row?.Parent?.Name != "client")
+            _hasCaching = false;
+        if (command.IsPlain && request.Slot != Request.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
+            return;
+
+        var refusal = FindRefusal(request);
+        if (refusal is null)
+            refusal = transactions.Plan(request);
+        else if (transactions.Open is { } open)
+            open.IsBroken = open.IsBrokenElsewhere = true;
+        if (refusal is not null)
+        {
+            client.Replies.Fail(request, client.State.MustLogIn ? RouterErrors.NoAuth : refusal);
+            return;
+        }
+
+        if (request.Transaction is not null)
+            return;
+        request.Blocks = BlockingRequests.Blocks(client, request);
+        if (command.Action == RouterAction.Caching && client.State.CachingWord is { } word)
+            _hasCaching |= client.Loop.Requests.Parse(request).Is(2, Encoding.ASCII.GetBytes(word));
+    }
+
+    /// <summary>CLIENT REPLY, which the user may send. Masters go on answering, because that is how the router learns what was executed.</summary>
+    public void ObeyReplyMode(Request request)
+    {
+        var reply = _filter.Obey(client.Loop.Requests.Parse(request));
+        request.IsMuted &= RouterErrors.IsError(reply);
+        client.Replies.Answer(request, reply);
+    }
+
+    private RouterError? FindRefusal(Request request)
+    {
+        var (command, hasSlots) = (request.Command, client.Loop.Shards.HasSlots);
+        if (command.Action == RouterAction.Internal)
+            return RouterErrors.Internal;
+        if (client.State is { IsSubscribed: true, IsResp3: false } && !command.IsAllowedWhenSubscribed && (hasSlots || command.Action == RouterAction.ReplyMode))
+            return RouterErrors.Refused($"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        if (!hasSlots)
+            return command.Action == RouterAction.Replication ? FindReplicationRefusal(request) : null;
+        if (command.Rule.To == RouteTo.Refused)
+            return RouterErrors.Refused($"ERR {command.Rule.Reason}");
+        if (command.Action == RouterAction.Debug)
+            return FindDebugRefusal(request);
+        return request.Slot == Request.SeveralSlots && command.Rule.To != RouteTo.SplitKeys ? RouterErrors.CrossSlot : null;
+    }
+
+    /// <summary>A client that only wants a copy of the data, as <c>redis-cli --rdb</c> does, gets it. A replica names its port first.</summary>
+    private RouterError? FindReplicationRefusal(Request request)
+    {
+        if (request.Command.Name != "replconf")
+            return _isReplica ? RouterErrors.Replica : null;
+        var arguments = client.Loop.Requests.Parse(request);
+        for (var i = 1; i < arguments.Count; i += 2)
+            _isReplica |= arguments.Is(i, "listening-port"u8);
+        return null;
+    }
+
+    /// <summary>Forms about one key go to its shard, and switches to all shards. Those that describe or fill one node have no meaning here.</summary>
+    private RouterError? FindDebugRefusal(Request request)
+    {
+        var arguments = client.Loop.Requests.Parse(request);
+        switch (arguments.Text(1).ToUpperInvariant())
+        {
+            case "OBJECT" or "SDSLEN" or "LISTPACK" or "QUICKLIST" or "HTSTATS-KEY" or "DIGEST-VALUE" when arguments.Count > 2:
+                request.Slot = KeySlot.Of(arguments[2]);
+                return arguments.Is(1, "DIGEST-VALUE"u8) && arguments.Count > 3 ? RouterErrors.CrossSlot : null;
+            case "DIGEST" or "POPULATE" or "HTSTATS" or "SEGFAULT" or "PANIC" or "RESTART" or "CRASH-AND-RECOVER":
+                return RouterErrors.OneServerOnly;
+            case "PROTOCOL" or "ERROR" or "STRINGMATCH-LEN" or "HELP":
+                request.Command = RoutedCommand.Unknown;
+                return null;
+            default:
+                return null;
+        }
+    }
+}

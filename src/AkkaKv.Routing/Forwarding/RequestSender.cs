@@ -1,0 +1,125 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Chooses the connection for a request whose shard is known, and writes it there with whatever must precede it.</summary>
+internal sealed class RequestSender(RoutedClient client)
+{
+    private OwnConnection? _tunnel;
+
+    private ClientTransactions Transactions => client.Forwarder.Transactions;
+
+    public bool MustDrain(Request request, Lane lane) => lane.MustDrain(MayShare(request), request.Command.MayWrite);
+
+    public MasterConnection? FindConnection(Request request, Lane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
+
+    /// <summary>After PSYNC, requests are passed on and get no replies. Returns false before.</summary>
+    public bool TryTunnel(Request request)
+    {
+        if (_tunnel is null)
+            return false;
+        PassOn(request, _tunnel);
+        return true;
+    }
+
+    /// <summary>Returns false if the client's requests in flight must be answered first.</summary>
+    public bool TrySend(Request request, Lane lane, MasterConnection connection)
+    {
+        request.FramesLeft = 1;
+        if (connection is OwnConnection own)
+            return TrySendOnOwn(request, lane, own);
+        connection.Output.Write(request.Bytes.Span);
+        lane.OnSent(connection, request);
+        return true;
+    }
+
+    private bool MayShare(Request request) =>
+        request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare && client.State.Identity is not null;
+
+    private bool TrySendOnOwn(Request request, Lane lane, OwnConnection own)
+    {
+        var command = request.Command;
+
+        // Whether a transaction is broken must be known before it is queued anew.
+        if (request.Transaction is not null && client.Lanes.InFlight > 0 && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
+            return false;
+        if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
+            return true;
+        if (request.Blocks && command.Rule.To == RouteTo.WrittenShards && !lane.TryVouch(own))
+        {
+            client.Replies.Fail(request, RouterErrors.CannotVouch);
+            return true;
+        }
+
+        if (request is { Blocks: true, Details.WaitsUntilMs: not null } && !own.IsTrusted && !BlockingRequests.CanRepeat(client, request))
+        {
+            client.Replies.Fail(request, RouterErrors.Overtaken);
+            return true;
+        }
+
+        if (command.Action == RouterAction.Replication && ExpectsNoReply(request))
+        {
+            if (command.Name != "replconf")
+                (_tunnel = own).IsTunnel = true;
+            PassOn(request, own);
+            return true;
+        }
+
+        Transactions.DiscardOther(request, own);
+        SetCaching(request, own);
+        Transactions.Prepare(request, own);
+        if (command.Action == RouterAction.NameScript)
+            client.Forwarder.Scripts.Prepare(own, command, client.Loop.Requests.Parse(request));
+        if (command.Action == RouterAction.Subscription && request.Transaction is null)
+            request.FramesLeft = client.State.CountConfirmations(command, client.Loop.Requests.Parse(request));
+        if (request.Blocks)
+            BlockingRequests.Write(client, request, own);
+        else
+            own.Output.Write(request.Bytes.Span);
+        ClientTransactions.OnSent(request, own);
+        lane.OnSent(own, request);
+        return true;
+    }
+
+    private bool ExpectsNoReply(Request request) =>
+        request.Command.Name != "replconf" || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
+
+    private void PassOn(Request request, OwnConnection own)
+    {
+        own.Output.Write(request.Bytes.Span);
+        own.Schedule();
+        client.Replies.Answer(request, default);
+    }
+
+    /// <summary>CLIENT CACHING applies to the next command, wherever that goes, and must not stay behind for a later one.</summary>
+    private void SetCaching(Request request, OwnConnection own)
+    {
+        if (client.State.CachingWord is not { } word)
+            return;
+        if (request.Command.Action == RouterAction.Caching)
+        {
+            own.HasCaching |= client.Loop.Requests.Parse(request).Text(2).Equals(word, StringComparison.OrdinalIgnoreCase);
+            return;
+        }
+
+        var opensTransaction = request.Transaction is not null && !ClientTransactions.Continues(request, own);
+        if (request.Transaction is { } transaction)
+        {
+            transaction.HasCaching |= request.HasCaching;
+            if (request.TransactionOffset > 0 && !opensTransaction)
+            {
+                own.HasCaching &= request.IsQueued && request.Command.Action != RouterAction.Discard;
+                return;
+            }
+        }
+
+        // Any command but CLIENT uses it up, and every user may send HELLO.
+        var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
+        if (wanted != own.HasCaching)
+            own.Ask((wanted ? Words.Of("CLIENT", "CACHING", word) : Words.Of("HELLO")).View);
+        own.HasCaching = wanted && (request.IsQueued || request.Command.Row?.Parent?.Name == "client");
+    }
+}

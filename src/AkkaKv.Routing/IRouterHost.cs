@@ -1,0 +1,66 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing;
+
+/// <summary>The machine as a <see cref="RouterLoop"/> needs it. Nothing here may call back into the loop before it returns.</summary>
+public interface IRouterHost
+{
+    /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
+    /// <param name="master">Where to.</param>
+    /// <param name="endpoint">Receives the connection's events.</param>
+    /// <param name="beside">An open connection to the same master, given if the new one will carry the requests of many clients.</param>
+    void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
+
+    /// <summary>A client id that no other client of any router has.</summary>
+    long NextClientId();
+
+    /// <summary>Asks for calls of <see cref="RouterLoop.Tick"/>, until it returns false.</summary>
+    void RequestTicks();
+
+    /// <summary>Asks for calls of <see cref="RouterLoop.Cron"/>, until it returns false.</summary>
+    void RequestCron();
+
+    /// <summary>Logs a warning.</summary>
+    void Warn(string message);
+}
+
+/// <summary>One connection of a router, to a client or to a master.</summary>
+public interface IRouterSocket
+{
+    /// <summary>Bytes that the system has not taken yet.</summary>
+    long UnsentBytes { get; }
+
+    /// <summary>Takes all of <paramref name="bytes"/>. If some stay unsent, <see cref="RouterEndpoint.OnDrained"/> follows.</summary>
+    void Send(OutputBuffer bytes);
+
+    /// <summary>Goes on receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
+    void ResumeInput();
+
+    /// <summary>Sends these last bytes together with the end of the stream.</summary>
+    void SendAndClose(OutputBuffer bytes);
+
+    /// <summary>Closes at once.</summary>
+    void Close();
+}
+
+/// <summary>The loop's side of a connection. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
+public abstract class RouterEndpoint
+{
+    /// <summary>Read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.</summary>
+    public abstract bool WantsInput { get; }
+
+    /// <summary>The connection is there.</summary>
+    public abstract void OnConnected(IRouterSocket socket);
+
+    /// <summary>The input in [start, end). Returns the position up to which it is consumed; the rest must come again.</summary>
+    public abstract int OnInput(byte[] buffer, int start, int end);
+
+    /// <summary>The peer sends no more.</summary>
+    public abstract void OnEndOfInput();
+
+    /// <summary>Output that had to wait has been sent.</summary>
+    public abstract void OnDrained();
+
+    /// <summary>The connection has ended, or could not be made.</summary>
+    public abstract void OnClosed();
+}

@@ -1,0 +1,45 @@
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>The loop's own connection to a master. It shows whether the master can be reached, fetches its settings, and reports which clients are active.</summary>
+internal sealed class ControlConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
+{
+    private readonly List<string> _activity = [];
+
+    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+
+    /// <summary>Notes a client for the next report, so that CLIENT LIST does not show it as idle.</summary>
+    public void NoteActivity(long clientId, string command)
+    {
+        if (IsUsable && IsTrusted && IsIdle)
+            _activity.AddRange(Words.Number(clientId), command);
+    }
+
+    public void Report()
+    {
+        if (!IsUsable || !IsTrusted)
+            return;
+        Ask(Words.Routed(["REPORT", .. _activity]).View, reply => Loop.Settings = MasterSettings.Read(reply) ?? Loop.Settings);
+        _activity.Clear();
+    }
+
+    /// <summary>Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose an element.</summary>
+    public void Unblock(long clientId)
+    {
+        if (IsUsable && IsTrusted)
+            Ask(Words.Routed("DO", "CLIENT", "UNBLOCK", Words.Number(clientId), "ERROR").View);
+    }
+
+    protected override void Introduce()
+    {
+    }
+
+    protected override void OnReady()
+    {
+        Report();
+        Shard.OnReached();
+    }
+
+    protected override void OnEnded() => Shard.OnControlEnded(this);
+}

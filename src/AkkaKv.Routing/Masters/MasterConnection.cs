@@ -1,0 +1,311 @@
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>How far a connection to a master has come.</summary>
+internal enum ConnectionState
+{
+    Connecting,
+
+    /// <summary>The router asks what the master is.</summary>
+    Greeting,
+
+    /// <summary>The router has sent the state that the connection needs, and waits for the replies.</summary>
+    Introducing,
+    Ready,
+    Closed,
+}
+
+/// <summary>A connection to a master. It matches replies to requests, which are a client's or the router's own, and greets the master first.</summary>
+internal abstract class MasterConnection(RoutedShard shard, MasterAddress address) : RouterEndpoint
+{
+    private readonly Queue<Awaited> _awaited = new();
+    private readonly ReplyScanner _scanner = new();
+    private readonly ByteBuffer _frame = new();
+    private bool _isDue;
+    private bool _collectsFrame;
+    private int _ownCount;
+    private int _ownFramesSeen;
+
+    public RoutedShard Shard => shard;
+
+    public MasterAddress Address => address;
+
+    public ConnectionState State { get; private set; }
+
+    public IRouterSocket? Socket { get; private set; }
+
+    /// <summary>The master's run id if it trusts this router; null for Redis, earlier releases and routers without the secret.</summary>
+    public string? RunId { get; private set; }
+
+    public bool IsTrusted => RunId is not null;
+
+    /// <summary>Whether the master calls the connection by the id that the router gave it.</summary>
+    public bool HasItsId { get; private set; }
+
+    /// <summary>What the master said when it turned the connection away.</summary>
+    public string? Refusal { get; private set; }
+
+    public bool WasReady { get; private set; }
+
+    /// <summary>When it is closed at the latest, because its node is not the master any more; null while it is.</summary>
+    public long? RetiredUntilMs { get; private set; }
+
+    public bool IsUsable => State == ConnectionState.Ready && RetiredUntilMs is null;
+
+    /// <summary>Whether the router waits for replies to requests of its own.</summary>
+    public bool HasOwnRequests => _ownCount > 0;
+
+    public bool IsIdle => _awaited.Count == 0;
+
+    /// <summary>The client's request that the next reply is for; null if it is for the router, or none is due.</summary>
+    public Request? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
+
+    /// <summary>Takes bytes to be sent with the next flush.</summary>
+    public OutputBuffer Output { get; } = new();
+
+    public override bool WantsInput => true;
+
+    protected RouterLoop Loop => shard.Loop;
+
+    /// <summary>The id that the master is to give the connection.</summary>
+    protected abstract long Id { get; }
+
+    /// <summary>The client's address, the router's, and the client's age in ms. Empty addresses mark a shared connection.</summary>
+    protected virtual string[] Origin => ["", "", "0"];
+
+    /// <summary>Begins to connect.</summary>
+    public void Open(IRouterSocket? beside = null)
+    {
+        shard.Add(this);
+        Loop.Host.Connect(address, this, beside);
+    }
+
+    /// <summary>A client's request has been written to <see cref="Output"/>.</summary>
+    public void Await(Request request)
+    {
+        _awaited.Enqueue(new Awaited(request, null, 0));
+        Schedule();
+    }
+
+    /// <summary>Sends a request of the router's own.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="onReply">Gets the reply, or the last of its frames; it is not called if the connection ends first.</param>
+    /// <param name="frames">How many values answer it, unless the first is an error.</param>
+    public void Ask(in Arguments request, Action<RespValue>? onReply = null, int frames = 1)
+    {
+        RequestWriter.Write(Output, request);
+        _awaited.Enqueue(new Awaited(null, onReply, frames));
+        _ownCount++;
+        Schedule();
+    }
+
+    /// <summary>Takes no more requests, and closes when those under way are answered.</summary>
+    public void Retire(long untilMs)
+    {
+        RetiredUntilMs ??= untilMs;
+        if (State != ConnectionState.Ready || IsIdle)
+            Close();
+    }
+
+    public void Close()
+    {
+        if (State == ConnectionState.Closed)
+            return;
+        State = ConnectionState.Closed;
+        Socket?.Close();
+        Output.Clear();
+        _frame.Clear();
+        _ownCount = 0;
+        shard.Remove(this);
+        while (_awaited.TryDequeue(out var lost))
+            lost.Request?.Lane!.Client.Replies.OnLost(lost.Request);
+        OnEnded();
+    }
+
+    public void Flush()
+    {
+        _isDue = false;
+        Socket?.Send(Output);
+    }
+
+    public void Schedule()
+    {
+        if (_isDue)
+            return;
+        _isDue = true;
+        Loop.Schedule(this);
+    }
+
+    public override void OnConnected(IRouterSocket socket)
+    {
+        if (State == ConnectionState.Closed)
+        {
+            socket.Close();
+            return;
+        }
+
+        (Socket, State) = (socket, ConnectionState.Greeting);
+        var offersProof = Loop.Common.Secret.Length > 0 && !shard.RejectsProof;
+        Ask(Words.Routed(Words.Number(Id)).View, reply => OnNamed(reply, offersProof));
+        if (offersProof)
+            Ask(Words.Routed("CHALLENGE").View, OnChallenge);
+    }
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        var bytes = buffer.AsSpan(0, end);
+        var position = start;
+        while (position < end && State != ConnectionState.Closed)
+        {
+            var from = position;
+            if (!_scanner.InReply)
+                _collectsFrame = NextAwaited is null || MayBePush(bytes[from]);
+            var status = _scanner.Scan(bytes, ref position);
+            if (status == ParseStatus.Error)
+            {
+                Close();
+                break;
+            }
+
+            Take(bytes[from..position], isLast: status == ParseStatus.Ok);
+            if (status != ParseStatus.Ok)
+                break;
+        }
+
+        if (RetiredUntilMs is not null && IsIdle)
+            Close();
+        return position;
+    }
+
+    public override void OnEndOfInput() => Close();
+
+    public override void OnClosed() => Close();
+
+    public override void OnDrained()
+    {
+    }
+
+    /// <summary>Sends the state that the connection needs. It is ready when all of that is answered.</summary>
+    protected abstract void Introduce();
+
+    protected virtual void OnTrusted(bool wasDismissed)
+    {
+    }
+
+    protected abstract void OnReady();
+
+    protected abstract void OnEnded();
+
+    /// <summary>Whether a value that begins with this byte may answer no request.</summary>
+    protected virtual bool MayBePush(byte type) => false;
+
+    /// <summary>Returns true if the whole value answers no request, and was dealt with.</summary>
+    protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
+
+    private void Take(ReadOnlySpan<byte> piece, bool isLast)
+    {
+        if (!_collectsFrame)
+        {
+            Answer(piece, isLast);
+            return;
+        }
+
+        _frame.Write(piece);
+        if (!isLast)
+            return;
+        if (!TryTakePush(_frame.Span))
+        {
+            if (NextAwaited is not null)
+                Answer(_frame.Span, isLast: true);
+            else
+                AnswerOwn(_frame.Span);
+        }
+
+        _frame.Clear();
+    }
+
+    private void Answer(ReadOnlySpan<byte> piece, bool isLast)
+    {
+        var request = _awaited.Peek().Request!;
+        var isComplete = isLast && (--request.FramesLeft == 0 || _scanner.Type == (byte)'-');
+        if (isComplete)
+            _awaited.Dequeue();
+        request.Lane!.Client.Replies.OnReply(this, request, piece, isComplete);
+    }
+
+    private void AnswerOwn(ReadOnlySpan<byte> frame)
+    {
+        var position = 0;
+        if (!_awaited.TryPeek(out var own) || new ReplyReader().Read(frame, ref position, out var reply) != ParseStatus.Ok)
+        {
+            Close();
+            return;
+        }
+
+        if (++_ownFramesSeen < own.Frames && !reply.IsError)
+            return;
+        _awaited.Dequeue();
+        (_ownFramesSeen, _ownCount) = (0, _ownCount - 1);
+        own.OnReply?.Invoke(reply);
+        BecomeReadyIfAnswered();
+    }
+
+    private void BecomeReadyIfAnswered()
+    {
+        if (State != ConnectionState.Introducing || HasOwnRequests)
+            return;
+        (State, WasReady) = (ConnectionState.Ready, true);
+        OnReady();
+    }
+
+    private void OnNamed(RespValue reply, bool offersProof)
+    {
+        HasItsId = !reply.IsError;
+        if (reply.IsError && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
+        {
+            Refusal = reply.Text;
+            Close();
+        }
+        else if (!offersProof)
+        {
+            BeginIntroduction();
+        }
+    }
+
+    private void OnChallenge(RespValue challenge)
+    {
+        if (!challenge.IsError)
+        {
+            // The introduction follows at once. If the proof fails, so does all of it, and the connection is closed.
+            RunId = "";
+            Ask(Words.Routed(["TRUST", Commands.Sessions.RouterProof.Of(Loop.Common.Secret, challenge.Text), Words.Number(Id), .. Origin]).View, OnProofAnswered);
+        }
+
+        BeginIntroduction();
+    }
+
+    private void OnProofAnswered(RespValue reply)
+    {
+        if (reply.IsError || reply.Items is not [var runId, var dismissed, ..])
+        {
+            if (!RouterErrors.IsTransient(reply.Text))
+                shard.OnProofRejected();
+            Close();
+            return;
+        }
+
+        (RunId, HasItsId) = (runId.Text, true);
+        OnTrusted(dismissed.Integer != 0);
+    }
+
+    private void BeginIntroduction()
+    {
+        State = ConnectionState.Introducing;
+        Introduce();
+    }
+
+    /// <summary>A client's request, or one of the router's with what is done with its reply.</summary>
+    private readonly record struct Awaited(Request? Request, Action<RespValue>? OnReply, int Frames);
+}

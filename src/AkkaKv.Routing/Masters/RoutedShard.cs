@@ -1,0 +1,204 @@
+using AkkaKv.Routing.Clients;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>A shard as one loop sees it: its master, whether that can be reached, and the connections to it.</summary>
+internal sealed class RoutedShard(RouterLoop loop, int index)
+{
+    /// <summary>The pause between attempts to connect.</summary>
+    public const long ReconnectMs = 40;
+
+    /// <summary>When every client is another user there is nothing to share, and the master's limit of clients must not be used up by it.</summary>
+    private const int SharedMax = 512;
+
+    /// <summary>How long requests wait for the subscribers to arrive at a new master.</summary>
+    private const long ResubscribeMaxMs = 1_000;
+
+    /// <summary>How long connections stay at a shard that has lost its last slot, for the messages that are still on their way.</summary>
+    private const long LingerMs = 2_000;
+
+    /// <summary>The pause between attempts to connect grows to this while nobody waits.</summary>
+    private const long ReconnectMaxMs = 500;
+
+    private readonly HashSet<MasterConnection> _connections = [];
+    private readonly Dictionary<(SharedIdentity Identity, bool CarriesWrites), SharedConnection> _shared = [];
+    private readonly HashSet<RoutedClient> _waiters = [];
+    private bool _isReportedDown;
+    private bool _isUnreachable;
+    private bool _hasRetired;
+    private long _reconnectAtMs;
+    private long _handoverUntilMs = long.MinValue;
+    private long _resubscribeUntilMs = long.MinValue;
+    private long? _unusedSinceMs;
+
+    public RouterLoop Loop => loop;
+
+    /// <summary>Its index in the slot map.</summary>
+    public int Index => index;
+
+    public string Name { get; set; } = "";
+
+    public MasterAddress? Master { get; private set; }
+
+    public bool HasSlots { get; private set; }
+
+    /// <summary>Whether it has slots, or some are on their way to it.</summary>
+    public bool IsInUse { get; private set; }
+
+    public ControlConnection? Control { get; private set; }
+
+    /// <summary>The master has another secret, so it is treated like a Redis.</summary>
+    public bool RejectsProof { get; private set; }
+
+    /// <summary>Whether the last attempt to connect to the master did not fail.</summary>
+    public bool MayConnect => Master is not null && !_isUnreachable;
+
+    /// <summary>Whether nothing says that the master is gone.</summary>
+    public bool IsUp => MayConnect && !_isReportedDown;
+
+    /// <summary>Since when it is not up.</summary>
+    public long DownSinceMs { get; private set; } = loop.NowMs;
+
+    public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
+
+    /// <summary>False while requests are held for a successor, or for subscribers that would miss their messages.</summary>
+    public bool TakesRequests => !IsHandingOver && (loop.NowMs >= _resubscribeUntilMs || !loop.Common.IsResubscribing);
+
+    public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
+    {
+        var wasUp = IsUp;
+        (HasSlots, IsInUse, _isReportedDown) = (hasSlots, isInUse, isReportedDown);
+        _unusedSinceMs = isInUse ? null : _unusedSinceMs ?? loop.NowMs;
+        if (master != Master && (isInUse || master is not null))
+        {
+            var untilMs = loop.NowMs + (IsHandingOver ? loop.Limits.HandoverTimeoutMs : loop.Limits.DrainTimeoutMs);
+            (Master, Control, _isUnreachable, RejectsProof) = (master, null, false, false);
+            (_reconnectAtMs, _handoverUntilMs, _resubscribeUntilMs) = (loop.NowMs, long.MinValue, loop.NowMs + ResubscribeMaxMs);
+            RetireAll(untilMs);
+        }
+
+        if (wasUp)
+            DownSinceMs = loop.NowMs;
+        if (Tick())
+            loop.Host.RequestTicks();
+    }
+
+    public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
+
+    /// <summary>The shared connection for an identity, which may still be on its way; null if there can be none.</summary>
+    public SharedConnection? FindShared(SharedIdentity identity, bool carriesWrites)
+    {
+        if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
+            return known.State == ConnectionState.Closed ? null : known;
+        if (Control is not { IsUsable: true, IsTrusted: true } control || (known is null && _shared.Count >= SharedMax))
+            return null;
+        var connection = _shared[(identity, carriesWrites)] = new SharedConnection(this, control.Address, identity, carriesWrites);
+        connection.Open(beside: control.Socket);
+        return connection;
+    }
+
+    /// <summary>The client goes on as soon as a shared connection is ready.</summary>
+    public void AddWaiter(RoutedClient client) => _waiters.Add(client);
+
+    public void WakeWaiters()
+    {
+        foreach (var client in _waiters)
+            client.Schedule();
+        _waiters.Clear();
+    }
+
+    public void Add(MasterConnection connection) => _connections.Add(connection);
+
+    public void Remove(MasterConnection connection) => _connections.Remove(connection);
+
+    public void OnProofRejected()
+    {
+        if (!RejectsProof)
+            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Clients share no connections to it");
+        RejectsProof = true;
+    }
+
+    public void OnReached()
+    {
+        if (!_isUnreachable)
+            return;
+        (_isUnreachable, _resubscribeUntilMs) = (false, loop.NowMs + ResubscribeMaxMs);
+        loop.WakeAll();
+    }
+
+    public void OnControlEnded(ControlConnection control)
+    {
+        if (control != Control)
+            return;
+        Control = null;
+
+        // A master that turns connections away is up, and its clients are to hear why.
+        var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false };
+        if (IsUp && isUnreachable)
+            DownSinceMs = loop.NowMs;
+        var pauseMs = control.WasReady ? 0 : loop.ClientCount > 0 && control.Refusal is null ? ReconnectMs : ReconnectMaxMs;
+        _reconnectAtMs = loop.NowMs + pauseMs;
+        if (isUnreachable != _isUnreachable)
+        {
+            _isUnreachable = isUnreachable;
+            loop.WakeAll();
+        }
+
+        if (Tick())
+            loop.Host.RequestTicks();
+    }
+
+    /// <summary>Returns whether something still depends on the time.</summary>
+    public bool Tick()
+    {
+        if (Master is not null && loop.NowMs - _unusedSinceMs >= LingerMs)
+        {
+            (Master, Control) = (null, null);
+            RetireAll(loop.NowMs + loop.Limits.HandoverTimeoutMs);
+        }
+
+        if (_hasRetired)
+        {
+            foreach (var connection in _connections.Where(connection => connection.RetiredUntilMs <= loop.NowMs).ToArray())
+                connection.Close();
+            _hasRetired = _connections.Any(connection => connection.RetiredUntilMs is not null);
+        }
+
+        if (Control is null && IsInUse && Master is { } master && loop.NowMs >= _reconnectAtMs)
+        {
+            Control = new ControlConnection(this, master);
+            Control.Open();
+        }
+
+        return _hasRetired || (Master is not null && (Control is null || !IsInUse));
+    }
+
+    /// <summary>Returns whether shared connections are left.</summary>
+    public bool Cron(bool hasClients)
+    {
+        if (hasClients && Control is { IsIdle: true } control)
+            control.Report();
+        foreach (var (key, connection) in _shared.Where(entry => entry.Value.IsObsolete).ToArray())
+        {
+            _shared.Remove(key);
+            connection.Close();
+        }
+
+        return _shared.Count > 0;
+    }
+
+    public void Close()
+    {
+        (Master, Control) = (null, null);
+        foreach (var connection in _connections.ToArray())
+            connection.Close();
+    }
+
+    private void RetireAll(long untilMs)
+    {
+        _shared.Clear();
+        _hasRetired = true;
+        foreach (var connection in _connections.ToArray())
+            connection.Retire(untilMs);
+    }
+}

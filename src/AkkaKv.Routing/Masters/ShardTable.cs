@@ -1,0 +1,93 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
+internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
+{
+    private readonly List<RoutedShard> _shards = [];
+
+    /// <summary>Whether keys belong to slots.</summary>
+    public bool HasSlots => hasSlots;
+
+    /// <summary>Null without slots, and until one is known.</summary>
+    public SlotMap? Map { get; private set; }
+
+    /// <summary>Changes whenever a slot gets another owner, or a move begins or ends.</summary>
+    public long Version { get; private set; }
+
+    public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
+
+    /// <summary>By their index in the slot map. Empty until a master or a map is known.</summary>
+    public IReadOnlyList<RoutedShard> All => _shards;
+
+    public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
+
+    /// <summary>The owner of a slot. For a slot that nobody has, some shard says so.</summary>
+    public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
+
+    public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
+
+    /// <summary>One of the shards that have slots and are up; null if there is none.</summary>
+    /// <param name="choice">Different numbers spread evenly.</param>
+    public RoutedShard? PickLive(long choice)
+    {
+        var count = 0;
+        foreach (var shard in _shards)
+            count += shard is { HasSlots: true, IsUp: true } ? 1 : 0;
+        var left = count == 0 ? 0 : choice % count;
+        foreach (var shard in _shards)
+        {
+            if (shard is { HasSlots: true, IsUp: true } && left-- == 0)
+                return shard;
+        }
+
+        return null;
+    }
+
+    public void SetMaster(MasterAddress master) => At(0).Update(master, isReportedDown: false, hasSlots: true, isInUse: true);
+
+    public void SetView(ClusterView view)
+    {
+        if (view.Map is not { } map)
+            return;
+        Version += map.Version == Map?.Version ? 0 : 1;
+        Map = map;
+        for (var index = 0; index < Math.Max(_shards.Count, map.Shards.Count); index++)
+        {
+            var (shard, isMapped) = (At(index), index < map.Shards.Count);
+            shard.Name = isMapped ? map.Shards[index] : "";
+            var known = view.Find(shard.Name);
+            var master = known is null ? null : new MasterAddress(known.Master.Host, known.Master.Port, known.Epoch);
+            var isInUse = isMapped && map.IsInUse(index);
+            shard.Update(isInUse ? master : null, known?.Master.IsDown ?? true, isMapped && map.HasSlots(index), isInUse);
+        }
+    }
+
+    public void AskForSettings() => _shards.ForEach(shard => shard.Control?.Report());
+
+    public bool Tick()
+    {
+        var isNeeded = false;
+        foreach (var shard in _shards)
+            isNeeded |= shard.Tick();
+        return isNeeded;
+    }
+
+    public bool Cron(bool hasClients)
+    {
+        var isNeeded = false;
+        foreach (var shard in _shards)
+            isNeeded |= shard.Cron(hasClients);
+        return isNeeded;
+    }
+
+    public void Close() => _shards.ForEach(shard => shard.Close());
+
+    private RoutedShard At(int index)
+    {
+        if (index == _shards.Count)
+            _shards.Add(new RoutedShard(loop, index));
+        return _shards[index];
+    }
+}

@@ -1,0 +1,60 @@
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>All that a plain request depends on. Clients for which it is equal can share a connection.</summary>
+/// <param name="User">The user's name.</param>
+/// <param name="IsResp3">The protocol.</param>
+/// <param name="Database">The argument of SELECT.</param>
+/// <param name="IsNoTouch">CLIENT NO-TOUCH.</param>
+internal sealed record SharedIdentity(string User, bool IsResp3, string Database, bool IsNoTouch);
+
+/// <summary>
+/// Carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a connection of its own. Reads and writes have separate ones,
+/// because a write that the master holds back also holds all requests behind it.
+/// </summary>
+internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedIdentity identity, bool carriesWrites) : MasterConnection(shard, address)
+{
+    /// <summary>After a failed introduction, clients use their own connections for this long.</summary>
+    private const long RetryMs = 1_000;
+
+    private const long UnusedMaxMs = 10_000;
+
+    public bool CarriesWrites => carriesWrites;
+
+    public long UsedAtMs { get; set; } = shard.Loop.NowMs;
+
+    /// <summary>Whether the shard can drop it.</summary>
+    public bool IsObsolete => State == ConnectionState.Closed ? WasReady || Loop.NowMs - UsedAtMs >= RetryMs : IsIdle && Loop.NowMs - UsedAtMs >= UnusedMaxMs;
+
+    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+
+    protected override void Introduce()
+    {
+        if (!IsTrusted)
+        {
+            Close();
+            return;
+        }
+
+        Require("USER", identity.User, "0");
+        Require("DO", "HELLO", identity.IsResp3 ? "3" : "2");
+        Require("DO", "SELECT", identity.Database);
+        if (identity.IsNoTouch)
+            Require("DO", "CLIENT", "NO-TOUCH", "ON");
+    }
+
+    protected override void OnReady() => Shard.WakeWaiters();
+
+    protected override void OnEnded()
+    {
+        UsedAtMs = Loop.NowMs;
+        Shard.WakeWaiters();
+    }
+
+    private void Require(params string[] words) => Ask(Words.Routed(words).View, reply =>
+    {
+        if (reply.IsError)
+            Close();
+    });
+}

@@ -1,0 +1,75 @@
+using System.Collections.Frozen;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing.Merging;
+
+/// <summary>
+/// One INFO of those of several masters: the first one's, in which what can be summed up is the sum of all. A client of the router takes it for the INFO of a single server, and most that
+/// is asked of it is how much there is.
+/// </summary>
+internal static class InfoSum
+{
+    /// <summary>The end of a field's name that has another one's size for people.</summary>
+    private const string Human = "_human";
+
+    private static readonly FrozenSet<string> Summed = (
+        "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
+        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
+        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+
+    public static string Of(IReadOnlyList<string> texts)
+    {
+        var fields = texts.Select(Fields).ToArray();
+        var text = new StringBuilder();
+        foreach (var line in texts[0].TrimEnd().Split("\r\n"))
+        {
+            var name = line[..Math.Max(0, line.IndexOf(':'))];
+            if (IsDatabase(name))
+                continue;
+            text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
+            if (line == "# Keyspace")
+                WriteDatabases(fields, text);
+        }
+
+        return text.ToString();
+    }
+
+    private static Dictionary<string, string> Fields(string text) => text.Split("\r\n").Where(line => line.Contains(':'))
+        .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
+
+    private static bool IsDatabase(string name) => name.StartsWith("db", StringComparison.Ordinal) && name.Length > 2 && name.AsSpan(2).ContainsAnyExceptInRange('0', '9') is false;
+
+    /// <summary>Null: the field is not summed up.</summary>
+    private static string? SumOf(string name, Dictionary<string, string>[] fields)
+    {
+        var isHuman = name.EndsWith(Human, StringComparison.Ordinal);
+        var number = isHuman ? name[..^Human.Length] : name;
+        if (!Summed.Contains(number))
+            return null;
+        var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
+        return isHuman ? HumanSize.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary><c>db0:keys=3,expires=1,avg_ttl=70</c>: everything but the time is a sum, and the time is the mean of all that expire.</summary>
+    private static void WriteDatabases(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
+    {
+        foreach (var database in fields.SelectMany(one => one.Keys).Where(IsDatabase).Distinct().OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))
+        {
+            var sums = new Dictionary<string, long>(StringComparer.Ordinal);
+            foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => Facts(one[database])))
+            {
+                foreach (var (name, value) in facts)
+                    sums[name] = sums.GetValueOrDefault(name) + (name == "avg_ttl" ? value * facts.GetValueOrDefault("expires") : value);
+            }
+
+            if (sums.ContainsKey("avg_ttl"))
+                sums["avg_ttl"] /= Math.Max(1, sums.GetValueOrDefault("expires"));
+            text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}"))).Append("\r\n");
+        }
+    }
+
+    private static Dictionary<string, long> Facts(string text) => text.Split(',').Select(fact => fact.Split('=', 2)).Where(fact => fact.Length == 2)
+        .ToDictionary(fact => fact[0], fact => long.TryParse(fact[1], CultureInfo.InvariantCulture, out var value) ? value : 0, StringComparer.Ordinal);
+}

@@ -1,0 +1,139 @@
+using System.Buffers.Text;
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Merging;
+
+/// <summary>Makes one reply of those of several shards.</summary>
+internal static class ReplyMerge
+{
+    /// <summary>SLOWLOG GET without a count.</summary>
+    private const int SlowLogDefault = 10;
+
+    private static readonly string[] ReasonEnds = [". Nothing was", "; nothing was", "; the command was not", ", the command was not", "\r\n"];
+
+    /// <summary>Writes the reply to a request whose parts are all answered.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="arguments">Its arguments.</param>
+    /// <param name="shardCount">How many shards have slots.</param>
+    /// <param name="output">Receives the reply.</param>
+    public static void Write(Request request, in Arguments arguments, int shardCount, ByteBuffer output)
+    {
+        var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);
+        var replies = parts.ConvertAll(part => part.Reply);
+        if (by == MergeBy.OneSucceeds && !replies.TrueForAll(IsError))
+            replies.RemoveAll(IsError);
+        if (replies.Find(IsError) is { } error)
+        {
+            output.Write(request.Command.MayWrite && !replies.TrueForAll(IsRefusal) ? PartlyExecuted(replies) : error.Span);
+            return;
+        }
+
+        switch (by, (char)replies[0].Span[0])
+        {
+            case (MergeBy.Sum or MergeBy.OneSucceeds, ':'):
+                WriteHeader(output, ':', replies.Sum(reply => ReadInteger(reply.Span)));
+                break;
+            case (MergeBy.Minimum, ':'):
+                WriteHeader(output, ':', replies.Min(reply => ReadInteger(reply.Span)));
+                break;
+            case (MergeBy.Minimum, '*'):
+                WriteMinima(replies, output);
+                break;
+            case (MergeBy.Elements, '*'):
+                WriteArray([.. replies.SelectMany(Slices)], output);
+                break;
+            case (MergeBy.Values, '*'):
+                WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First).Select(value => value.Second)], output);
+                break;
+            case (MergeBy.SlowLog, '*'):
+                var count = arguments.Count > 2 && DecimalNumber.TryParse(arguments[2], out long asked) ? asked : SlowLogDefault;
+                WriteArray([.. replies.SelectMany(Slices).OrderByDescending(TimeOfSlowEntry).Take(count is < 0 or > int.MaxValue ? int.MaxValue : (int)count)], output);
+                break;
+            case (MergeBy.AnyValue, _):
+                var values = replies.FindAll(reply => reply.Span is not ([(byte)'_', ..] or [_, (byte)'-', ..]));
+                output.Write(values.Count == 0 ? replies[0].Span : values[(int)((ulong)request.ArrivedAtNanoseconds / 1000 % (ulong)values.Count)].Span);
+                break;
+            case (MergeBy.Info, '$' or '='):
+                var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
+                WriteText(replies[0], InfoSum.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
+                break;
+            case (MergeBy.Clients, '$' or '='):
+                WriteText(replies[0], ListClients(replies), output);
+                break;
+            default:
+                output.Write(replies[0].Span);
+                break;
+        }
+    }
+
+    /// <summary>Where the elements of an array stand in its reply.</summary>
+    public static List<Range> Elements(ReadOnlySpan<byte> reply)
+    {
+        var position = reply.IndexOf((byte)'\n') + 1;
+        var elements = new List<Range>();
+        var scanner = new ReplyScanner();
+        for (var start = position; position < reply.Length && scanner.Scan(reply, ref position) == ParseStatus.Ok; start = position)
+            elements.Add(start..position);
+        return elements;
+    }
+
+    private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
+
+    /// <summary>Whether a shard says that it has executed nothing.</summary>
+    private static bool IsRefusal(ByteBuffer reply) =>
+        IsError(reply) && !reply.Span.StartsWith("-UNKNOWNOUTCOME"u8) && !reply.Span.StartsWith("-MISCONF The command was executed"u8);
+
+    /// <summary>The error for a change that took effect at a shard, or may have. It quotes a refusal without the sentence that nothing was executed.</summary>
+    private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)
+    {
+        if (replies.Find(IsRefusal) is not { } refusal)
+            return replies.Find(IsError)!.Span;
+        var reason = Encoding.UTF8.GetString(refusal.Span[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
+        return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {reason}\r\n");
+    }
+
+    private static long ReadInteger(ReadOnlySpan<byte> reply) => Utf8Parser.TryParse(reply[1..], out long number, out _) ? number : 0;
+
+    private static long TimeOfSlowEntry(ReadOnlyMemory<byte> entry) => Elements(entry.Span) is [_, var time, ..] ? ReadInteger(entry.Span[time]) : 0;
+
+    private static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) => Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
+
+    private static void WriteHeader(ByteBuffer output, char type, long number) => output.Write(Encoding.ASCII.GetBytes($"{type}{Words.Number(number)}\r\n"));
+
+    private static void WriteArray(List<ReadOnlyMemory<byte>> elements, ByteBuffer output)
+    {
+        WriteHeader(output, '*', elements.Count);
+        elements.ForEach(element => output.Write(element.Span));
+    }
+
+    private static void WriteMinima(List<ByteBuffer> replies, ByteBuffer output)
+    {
+        var numbers = replies.ConvertAll(reply => Slices(reply).ConvertAll(element => ReadInteger(element.Span)));
+        WriteHeader(output, '*', numbers[0].Count);
+        for (var i = 0; i < numbers[0].Count; i++)
+            WriteHeader(output, ':', numbers.Min(row => row[i]));
+    }
+
+    /// <summary>A client that waits at a shard is listed there as well as at its home, and that line says more.</summary>
+    private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
+        .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        .Select(line => (Line: line, Fields: line.Split(' ')))
+        .OrderByDescending(client => Array.Find(client.Fields, field => field.StartsWith("flags=", StringComparison.Ordinal))?.Contains('b', StringComparison.Ordinal))
+        .DistinctBy(client => string.Join(' ', client.Fields.Take(3)))
+        .OrderBy(client => client.Fields[0].Length).ThenBy(client => client.Fields[0], StringComparer.Ordinal)
+        .Select(client => client.Line + "\n"));
+
+    /// <summary>In RESP3 such text has <c>txt:</c> before it.</summary>
+    private static string ReadText(ByteBuffer reply) => Encoding.Latin1.GetString(reply.Span[(reply.Span.IndexOf((byte)'\n') + (reply.Span[0] == '=' ? 5 : 1))..^2]);
+
+    private static void WriteText(ByteBuffer model, string text, ByteBuffer output)
+    {
+        var bytes = Encoding.Latin1.GetBytes(model.Span[0] == '=' ? "txt:" + text : text);
+        WriteHeader(output, (char)model.Span[0], bytes.Length);
+        output.Write(bytes);
+        output.Write("\r\n"u8);
+    }
+}

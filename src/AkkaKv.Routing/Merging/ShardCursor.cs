@@ -1,0 +1,72 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Merging;
+
+/// <summary>
+/// The cursor of a SCAN over all shards, one after the other: the shard's cursor with the shard's place in the slot map in its lower bits. A plain number that clients may keep, also while
+/// masters change, because the nodes of a shard have the same cursors.
+/// </summary>
+/// <param name="Shard">The place of the shard.</param>
+/// <param name="Era">Stands for the slot map with which the first shard was begun.</param>
+/// <param name="Position">The shard's own cursor.</param>
+internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
+{
+    private const int ShardBits = 12;
+    private const int EraBits = 12;
+
+    /// <summary>Reads what a client sends; false if no SCAN over shards has returned it.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, SlotMap map, out ShardCursor cursor)
+    {
+        var isNumber = Utf8Parser.TryParse(text, out ulong number, out var used) && used == text.Length;
+        cursor = number == 0
+            ? new ShardCursor(0, EraOf(map), 0)
+            : new ShardCursor((int)(number & ((1 << ShardBits) - 1)), (int)((number >> ShardBits) & ((1 << EraBits) - 1)), number >> (ShardBits + EraBits));
+        return isNumber && cursor.Shard < map.Shards.Count;
+    }
+
+    /// <summary>
+    /// The next shard that has slots; null: everything was seen. Where the slot map has changed meanwhile, keys may have moved to a shard that was through already, so all are looked at once more: a SCAN may
+    /// return a key twice, and never misses one that was there all the time.
+    /// </summary>
+    public ShardCursor? NextShard(SlotMap map)
+    {
+        for (var shard = Shard + 1; shard < map.Shards.Count; shard++)
+        {
+            if (map.HasSlots(shard))
+                return new ShardCursor(shard, Era, 0);
+        }
+
+        return Era == EraOf(map) ? null : new ShardCursor(-1, EraOf(map), 0).NextShard(map);
+    }
+
+    /// <summary>Never 0, so that no cursor but the first one is.</summary>
+    private static int EraOf(SlotMap map) => 1 + (int)(map.Version % ((1 << EraBits) - 1));
+
+    private ulong ToNumber() => (Position << (ShardBits + EraBits)) | ((ulong)Era << ShardBits) | (uint)Shard;
+
+    /// <summary>The reply of a shard's SCAN with the cursor that leads on through all of them.</summary>
+    public void WriteReply(ReadOnlySpan<byte> reply, SlotMap map, ByteBuffer output)
+    {
+        // *2, then the cursor as a string, then the keys.
+        var scanner = new ReplyScanner();
+        var start = reply.IndexOf((byte)'\n') + 1;
+        var end = start;
+        if (reply[0] != '*' || scanner.Scan(reply, ref end) != ParseStatus.Ok)
+        {
+            output.Write(reply);
+            return;
+        }
+
+        var digits = start + reply[start..].IndexOf((byte)'\n') + 1;
+        Utf8Parser.TryParse(reply[digits..], out ulong position, out _);
+        var next = (position != 0 ? this with { Position = position } : NextShard(map))?.ToNumber() ?? 0;
+        output.Write(reply[..start]);
+        RequestWriter.WriteArgument(output, Encoding.ASCII.GetBytes(next.ToString(CultureInfo.InvariantCulture)));
+        output.Write(reply[end..]);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Buffers;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>Contiguous bytes that grow. A small array is kept for the next use; larger ones are pooled.</summary>
+internal sealed class ByteBuffer : IBufferWriter<byte>
+{
+    private const int KeptMax = 256;
+
+    /// <summary>The shared pool would keep huge arrays for too long.</summary>
+    private const int PooledMax = 1024 * 1024;
+
+    public byte[] Array { get; private set; } = [];
+
+    public int Length { get; private set; }
+
+    public ReadOnlySpan<byte> Span => Array.AsSpan(0, Length);
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(GetSpan(bytes.Length));
+        Length += bytes.Length;
+    }
+
+    public void Advance(int count) => Length += count;
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        Reserve(Math.Max(1, sizeHint));
+        return Array.AsMemory(Length);
+    }
+
+    public Span<byte> GetSpan(int sizeHint = 0)
+    {
+        Reserve(Math.Max(1, sizeHint));
+        return Array.AsSpan(Length);
+    }
+
+    public void Clear()
+    {
+        Length = 0;
+        if (Array.Length > KeptMax)
+            Replace([]);
+    }
+
+    private void Reserve(int count)
+    {
+        if (Array.Length - Length >= count)
+            return;
+        var size = (int)Math.Min(System.Array.MaxLength, Math.Max((long)Length + count, 2L * Length));
+        var larger = size <= PooledMax ? ArrayPool<byte>.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
+        Span.CopyTo(larger);
+        Replace(larger);
+    }
+
+    private void Replace(byte[] next)
+    {
+        if (Array.Length is > 0 and <= PooledMax)
+            ArrayPool<byte>.Shared.Return(Array);
+        Array = next;
+    }
+}

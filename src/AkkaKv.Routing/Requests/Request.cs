@@ -1,0 +1,138 @@
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Forwarding;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>
+/// <code>
+/// Unsent ──► Sent ──► Answered
+///   ▲         │ │        ▲
+///   │         │ └─► Syncing          the other shards have yet to learn the client's new state
+///   └─── Refused, Lost ──┘           <see cref="Recovery"/> decides
+/// </code>
+/// </summary>
+internal enum RequestState
+{
+    Unsent,
+    Sent,
+    Syncing,
+
+    /// <summary>The node executed nothing, and another master may.</summary>
+    Refused,
+
+    /// <summary>The connection ended before the reply.</summary>
+    Lost,
+    Answered,
+}
+
+/// <summary>A client's request from its arrival until its reply has left, or one shard's part of such a request. Instances are reused.</summary>
+internal sealed class Request
+{
+    public const int NoSlot = -1;
+    public const int SeveralSlots = -2;
+
+    /// <summary>The memory of an instance without its buffers' contents; an estimate.</summary>
+    public const int Overhead = 256;
+
+    /// <summary>Tells uses of this instance apart.</summary>
+    public int Generation { get; private set; }
+
+    public Request? Next { get; set; }
+
+    /// <summary>The request in RESP.</summary>
+    public ByteBuffer Bytes { get; } = new();
+
+    /// <summary>Its reply, unless that went straight to the client.</summary>
+    public ByteBuffer Reply { get; } = new();
+
+    public RoutedCommand Command { get; set; } = RoutedCommand.Unknown;
+
+    public RequestState State { get; set; }
+
+    /// <summary>The slot of its keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
+    public int Slot { get; set; }
+
+    public long ArrivedAtNanoseconds { get; set; }
+
+    /// <summary>The shard that it was last sent to.</summary>
+    public Lane? Lane { get; set; }
+
+    /// <summary>Whether what depends on the client's earlier requests is decided. A repetition keeps it.</summary>
+    public bool IsPlanned { get; set; }
+
+    /// <summary>CLIENT REPLY suppresses the reply.</summary>
+    public bool IsMuted { get; set; }
+
+    /// <summary>CLIENT CACHING was given for it.</summary>
+    public bool HasCaching { get; set; }
+
+    /// <summary>It may wait at the master for as long as it says itself.</summary>
+    public bool Blocks { get; set; }
+
+    /// <summary>A part of its reply has gone to the client already.</summary>
+    public bool IsStreaming { get; set; }
+
+    /// <summary>How many RESP values of its reply are still to come.</summary>
+    public int FramesLeft { get; set; }
+
+    /// <summary>The transaction from whose MULTI to whose EXEC it stands.</summary>
+    public RoutedTransaction? Transaction { get; set; }
+
+    /// <summary>The bytes of that transaction before it.</summary>
+    public int TransactionOffset { get; set; }
+
+    /// <summary>What only few requests need; null until one of its properties is set.</summary>
+    public RequestDetails? Details { get; private set; }
+
+    /// <summary>The client's request that this is a part of, or itself.</summary>
+    public Request Root => Details?.Whole ?? this;
+
+    /// <summary>Whether a transaction holds it until EXEC.</summary>
+    public bool IsQueued => Transaction is not null && Command.Action != Commands.Table.RouterAction.Exec;
+
+    public RequestDetails EnsureDetails() => Details ??= new RequestDetails();
+
+    public void Clear()
+    {
+        Bytes.Clear();
+        Reply.Clear();
+        Generation++;
+        (Next, Lane, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = false;
+    }
+}
+
+/// <summary>The part of a <see cref="Request"/> that plain requests do without.</summary>
+internal sealed class RequestDetails
+{
+    /// <summary>Messages that must reach the client after the reply.</summary>
+    public ByteBuffer? Pushes { get; set; }
+
+    /// <summary>Of a request for several shards: what goes to each.</summary>
+    public List<Request>? Parts { get; set; }
+
+    /// <summary>Of a part: the client's request.</summary>
+    public Request? Whole { get; set; }
+
+    /// <summary>Of a part: which of the whole request's keys it has.</summary>
+    public List<int>? KeyIndexes { get; set; }
+
+    /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the parts were made.</summary>
+    public long PartsVersion { get; set; }
+
+    public Merging.ShardCursor? Cursor { get; set; }
+
+    /// <summary>Whether the user's rights were checked ahead.</summary>
+    public bool IsChecked { get; set; }
+
+    public long? FirstRefusedAtMs { get; set; }
+
+    public int TimesLost { get; set; }
+
+    /// <summary>When the wait ends that it asks for; null until it is sent.</summary>
+    public long? WaitsUntilMs { get; set; }
+
+    /// <summary>XREAD with the ids that its <c>$</c> meant when it was first sent; null if they are not known.</summary>
+    public OwnedArguments? Resolved { get; set; }
+}

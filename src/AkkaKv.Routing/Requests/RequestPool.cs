@@ -1,0 +1,75 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>Makes a loop's requests without allocating, and reads their arguments again when those are needed.</summary>
+internal sealed class RequestPool
+{
+    private const int KeptMax = 8 * 1024;
+
+    private readonly Stack<Request> _free = new();
+    private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
+    private readonly RequestBatch _batch = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    public Request TakeEmpty()
+    {
+        var request = _free.TryPop(out var free) ? free : new Request();
+        (request.Command, request.Slot) = (RoutedCommand.Unknown, Request.NoSlot);
+        return request;
+    }
+
+    /// <summary>A copy of a request, with its command and, in a cluster with slots, its slot.</summary>
+    public Request Take(in Arguments arguments, bool hasSlots)
+    {
+        var request = TakeEmpty();
+        if (arguments.Raw.IsEmpty)
+            RequestWriter.Write(request.Bytes, arguments);
+        else
+            request.Bytes.Write(arguments.Raw);
+        request.Command = RoutedCommand.Of(arguments);
+        if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
+            request.Slot = row.OnlyKeyAt > 0 ? KeySlot.Of(arguments[row.OnlyKeyAt]) : SlotOfKeys(row, arguments);
+        return request;
+    }
+
+    public void Return(Request request)
+    {
+        request.Clear();
+        if (_free.Count < KeptMax)
+            _free.Push(request);
+    }
+
+    /// <summary>A request's arguments. They are valid until the next call.</summary>
+    public Arguments Parse(Request request)
+    {
+        _batch.Clear();
+        _parser.Parse(request.Bytes.Array, 0, request.Bytes.Length, _batch, out _);
+        return _batch[0];
+    }
+
+    /// <summary>Where a request's keys stand. The list is valid until the next call.</summary>
+    public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in Arguments arguments)
+    {
+        _keys.Clear();
+        if (!KeyExtraction.TryFind(row, arguments, _keys, withChannels: true))
+            _keys.Clear();
+        return _keys;
+    }
+
+    private int SlotOfKeys(CommandRow row, in Arguments arguments)
+    {
+        var slot = Request.NoSlot;
+        foreach (var (position, _) in FindKeys(row, arguments))
+        {
+            var next = KeySlot.Of(arguments[position]);
+            if (slot != Request.NoSlot && next != slot)
+                return Request.SeveralSlots;
+            slot = next;
+        }
+
+        return slot;
+    }
+}

@@ -1,0 +1,205 @@
+using AkkaKv.Platform;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing;
+
+/// <summary>
+/// The router's core: some clients, and connections of its own to all masters. A router has one loop for each thread that serves sockets. A loop is used by one thread at a time, and every use
+/// begins with <see cref="Begin"/>. Events only take note of things; <see cref="Flush"/> then forwards and answers, so one system call serves many clients.
+/// </summary>
+public sealed class RouterLoop
+{
+    /// <summary>The period of <see cref="Tick"/>.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The period of <see cref="Cron"/>.</summary>
+    public static readonly TimeSpan CronInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly IClock _clock;
+    private readonly HashSet<RoutedClient> _clients = [];
+    private readonly HashSet<RoutedClient> _waiting = [];
+    private readonly List<RoutedClient> _dueClients = [];
+    private readonly List<MasterConnection> _dueConnections = [];
+
+    /// <summary>Creates a loop that knows no master yet.</summary>
+    /// <param name="host">Its machine.</param>
+    /// <param name="common">What it shares with the router's other loops.</param>
+    /// <param name="clock">The time.</param>
+    /// <param name="hasShards">Whether keys belong to slots. If not, there is one master.</param>
+    public RouterLoop(IRouterHost host, RouterCommon common, IClock clock, bool hasShards)
+    {
+        (Host, Common, _clock) = (host, common, clock);
+        Shards = new ShardTable(this, hasShards);
+    }
+
+    /// <summary>Whether the loop takes clients and has a connection to a master with slots.</summary>
+    public bool IsReady => !IsDraining && Shards.IsAnyReachable;
+
+    /// <summary>Whether <see cref="Flush"/> has work.</summary>
+    public bool NeedsFlush => _dueClients.Count > 0 || _dueConnections.Count > 0;
+
+    /// <summary>The clients that are connected, or still have requests to be executed.</summary>
+    public int ClientCount => _clients.Count;
+
+    internal IRouterHost Host { get; }
+
+    internal RouterCommon Common { get; }
+
+    internal RouterLimits Limits => Common.Limits;
+
+    internal ShardTable Shards { get; }
+
+    internal RequestPool Requests { get; } = new();
+
+    internal RouterStatistics Statistics { get; } = new();
+
+    internal MasterSettings Settings { get; set; } = MasterSettings.Default;
+
+    internal IReadOnlyCollection<RoutedClient> Clients => _clients;
+
+    internal long NowNanoseconds { get; private set; }
+
+    internal long NowMs { get; private set; }
+
+    internal bool IsDraining { get; private set; }
+
+    /// <summary>Reads the clock for the event that follows.</summary>
+    public void Begin()
+    {
+        NowNanoseconds = _clock.Nanoseconds;
+        NowMs = NowNanoseconds / 1_000_000;
+    }
+
+    /// <summary>A client has connected. The endpoint must get <see cref="RouterEndpoint.OnConnected"/> next.</summary>
+    /// <param name="address">The client's address.</param>
+    /// <param name="localAddress">The address that it connected to.</param>
+    public RouterEndpoint Accept(string address, string localAddress)
+    {
+        var client = new RoutedClient(this, Host.NextClientId(), address, localAddress);
+
+        // The masters' settings are not followed while there are no clients.
+        if (_clients.Count == 0)
+            Shards.AskForSettings();
+        _clients.Add(client);
+        Host.RequestCron();
+        return client;
+    }
+
+    /// <summary>The master of a cluster without shards.</summary>
+    public void SetMaster(MasterAddress master)
+    {
+        Shards.SetMaster(master);
+        WakeAll();
+    }
+
+    /// <summary>The slot map and the shards' masters.</summary>
+    public void SetShards(ClusterView view)
+    {
+        Shards.SetView(view);
+        WakeAll();
+    }
+
+    /// <summary>A master is about to give its role away.</summary>
+    public void MasterLeaves(string shardName)
+    {
+        Shards.Find(shardName)?.ExpectHandover();
+        WakeAll();
+    }
+
+    /// <summary>Takes no new requests, and closes each client's connection when its earlier ones are answered.</summary>
+    public void Drain()
+    {
+        IsDraining = true;
+        WakeAll();
+    }
+
+    /// <summary>Closes all connections at once.</summary>
+    public void Close()
+    {
+        IsDraining = true;
+        foreach (var client in _clients.ToArray())
+            client.Abort();
+        Shards.Close();
+    }
+
+    /// <summary>Time passes for whatever waits. Returns whether more ticks are needed.</summary>
+    public bool Tick()
+    {
+        var isNeeded = Shards.Tick() || _waiting.Count > 0;
+        foreach (var client in _waiting)
+            client.Review();
+        _waiting.Clear();
+        return isNeeded;
+    }
+
+    /// <summary>Applies time limits to clients, and reports their activity to the masters. Returns whether it is needed again.</summary>
+    public bool Cron()
+    {
+        foreach (var client in _clients.ToArray())
+            client.Cron();
+        return Shards.Cron(hasClients: _clients.Count > 0) || _clients.Count > 0;
+    }
+
+    /// <summary>Forwards and answers whatever the events since the last call allow.</summary>
+    public void Flush()
+    {
+        for (var i = 0; i < _dueClients.Count; i++)
+            _dueClients[i].Advance();
+
+        // Masters first, so that they work while the clients are answered.
+        foreach (var connection in _dueConnections)
+            connection.Flush();
+        _dueConnections.Clear();
+
+        // Closing a client may make others due.
+        var count = _dueClients.Count;
+        for (var i = 0; i < count; i++)
+            _dueClients[i].Flush();
+        _dueClients.RemoveRange(0, count);
+        if (Common.HeldBytes > Limits.TotalBytesMax)
+            ClientLimits.CloseLargest(this);
+    }
+
+    /// <summary>After an exception in <see cref="Flush"/>: closes the clients that it was working on, so that the others can go on.</summary>
+    public void AbortDueClients()
+    {
+        var due = _dueClients.ToArray();
+        _dueClients.Clear();
+        Array.ForEach(due, client => client.Abort());
+    }
+
+    /// <summary>Adds this loop's figures to <paramref name="sum"/>.</summary>
+    public void AddStatisticsTo(RouterStatistics sum)
+    {
+        Statistics.AddCountersTo(sum);
+        foreach (var client in _clients)
+        {
+            sum.WaitingRequests += client.Queue.CountUnsent();
+            sum.RequestsInFlight += client.Lanes.InFlight;
+            sum.BufferedBytes += client.HeldBytes;
+        }
+    }
+
+    internal void Schedule(RoutedClient client) => _dueClients.Add(client);
+
+    internal void Schedule(MasterConnection connection) => _dueConnections.Add(connection);
+
+    /// <summary>The client waits for something that time may bring.</summary>
+    internal void ReviewAtTick(RoutedClient client)
+    {
+        if (_waiting.Add(client))
+            Host.RequestTicks();
+    }
+
+    internal void Remove(RoutedClient client) => _clients.Remove(client);
+
+    /// <summary>Something about the masters has changed.</summary>
+    internal void WakeAll()
+    {
+        foreach (var client in _clients)
+            client.Review();
+    }
+}

@@ -1,0 +1,90 @@
+using System.Numerics;
+
+namespace AkkaKv.Routing;
+
+/// <summary>Why a router answered an error itself, or closed a client's connection.</summary>
+public enum RouterErrorKind
+{
+    /// <summary>No master could be reached in time.</summary>
+    NoMaster,
+
+    /// <summary>A write was sent and never answered.</summary>
+    UnknownOutcome,
+
+    /// <summary>A request could not be repeated in order.</summary>
+    Overtaken,
+
+    /// <summary>The slot's new owner was not known in time.</summary>
+    SlotMoved,
+
+    /// <summary>Keys of several slots.</summary>
+    CrossSlot,
+
+    /// <summary>A command that the router does not pass on.</summary>
+    Refused,
+
+    /// <summary>Input that is not RESP.</summary>
+    Protocol,
+
+    /// <summary>Closed because the client's state was lost with a master.</summary>
+    StateLost,
+
+    /// <summary>Closed by <c>client-output-buffer-limit</c>.</summary>
+    OutputLimit,
+
+    /// <summary>Closed by the router's limits on memory.</summary>
+    MemoryLimit,
+
+    /// <summary>Closed by <c>timeout</c>.</summary>
+    IdleTimeout,
+}
+
+/// <summary>A router's counters since its start, and its gauges.</summary>
+public sealed class RouterStatistics
+{
+    /// <summary>The number of latency buckets that have a bound.</summary>
+    public const int BoundedBuckets = 19;
+
+    private const int FirstBoundShift = 15;
+
+    private readonly long[] _errors = new long[Enum.GetValues<RouterErrorKind>().Length];
+    private readonly long[] _latencies = new long[BoundedBuckets + 1];
+
+    /// <summary>The answered requests in each latency bucket, not cumulative; the last bucket has no bound. Blocking commands are left out.</summary>
+    public IReadOnlyList<long> Latencies => _latencies;
+
+    /// <summary>The sum of those latencies.</summary>
+    public long LatencySumNanoseconds { get; private set; }
+
+    /// <summary>Requests that were received and are not sent to a master yet.</summary>
+    public long WaitingRequests { get; internal set; }
+
+    /// <summary>Requests that masters were sent and have not answered.</summary>
+    public long RequestsInFlight { get; internal set; }
+
+    /// <summary>The bytes of requests and replies that the router holds.</summary>
+    public long BufferedBytes { get; internal set; }
+
+    /// <summary>The upper bound of a latency bucket: from 33 µs, doubling, to 8.6 s.</summary>
+    public static long BoundNanoseconds(int bucket) => 1L << (FirstBoundShift + bucket);
+
+    /// <summary>How often that happened.</summary>
+    public long Errors(RouterErrorKind kind) => _errors[(int)kind];
+
+    internal void Count(RouterErrorKind kind) => _errors[(int)kind]++;
+
+    internal void RecordLatency(long nanoseconds)
+    {
+        _latencies[Math.Min(BoundedBuckets, 64 - BitOperations.LeadingZeroCount((ulong)nanoseconds >> FirstBoundShift))]++;
+        LatencySumNanoseconds += nanoseconds;
+    }
+
+    internal void AddCountersTo(RouterStatistics sum)
+    {
+        for (var i = 0; i < _errors.Length; i++)
+            sum._errors[i] += _errors[i];
+        for (var i = 0; i < _latencies.Length; i++)
+            sum._latencies[i] += _latencies[i];
+        sum.LatencySumNanoseconds += LatencySumNanoseconds;
+    }
+}
