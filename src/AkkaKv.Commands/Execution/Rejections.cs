@@ -64,7 +64,9 @@ internal sealed class Rejections(CommandEngine engine)
             }
             else
             {
-                session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(error));
+                // Redis adds the general code only to errors that stand alone.
+                ReadOnlySpan<byte> reason = error.StartsWith("ERR "u8) ? error["ERR ".Length..] : error;
+                session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason));
             }
         }
         else

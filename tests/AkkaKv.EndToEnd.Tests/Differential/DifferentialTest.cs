@@ -54,6 +54,6 @@ internal static class DifferentialTest
         }
     }
 
-    private static int Setting(string variable, int otherwise) =>
+    public static int Setting(string variable, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), out int wanted) ? wanted : otherwise;
 }

@@ -7,7 +7,7 @@ internal static class Shrinker
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(20);
 
-    public static List<Step> Shrink(List<Step> steps, Predicate<List<Step>> fails)
+    public static List<T> Shrink<T>(List<T> steps, Predicate<List<T>> fails)
     {
         Stopwatch time = Stopwatch.StartNew();
         int size = steps.Count / 2;
@@ -16,7 +16,7 @@ internal static class Shrinker
             bool shortened = false;
             for (int first = Math.Max(steps.Count - size, 0); first >= 0 && time.Elapsed < TimeLimit; first -= size)
             {
-                List<Step> without = [.. steps.Take(first), .. steps.Skip(first + size)];
+                List<T> without = [.. steps.Take(first), .. steps.Skip(first + size)];
                 if (without.Count < steps.Count && fails(without))
                 {
                     steps = without;

@@ -92,6 +92,13 @@ internal sealed class TcpEnd
         Release();
     }
 
+    /// <summary>Ends the stream to the peer, and goes on receiving.</summary>
+    public void ShutDownSending()
+    {
+        if (!IsClosed && !IsReset)
+            Enqueue([]);
+    }
+
     /// <summary>The machine has lost power. The peer finds out only if it sends something after the machine is back.</summary>
     public void Vanish()
     {

@@ -23,6 +23,9 @@ internal sealed class MoveChecker
         world.Moves.Reported += Check;
     }
 
+    /// <summary>Whether clients flush or swap databases, which interrupts moves.</summary>
+    public bool ExpectsFlushes { get; set; }
+
     /// <summary>An operator tells a node to cancel the move of a slot; null: all its moves.</summary>
     public void NoteCancellation(Host node, int? slot) => _cancellations.Add((node, slot));
 
@@ -47,7 +50,7 @@ internal sealed class MoveChecker
         bool Says(string text) => move.Message.Contains(text, StringComparison.Ordinal);
         if (!move.IsOver && move.State != WatchedMove.Cancelling && LastingErrors.Any(Says))
             _world.Fail("moves", $"{move} goes on after an error that does not pass by itself");
-        if (Says("flushed or swapped"))
+        if (Says("flushed or swapped") && !ExpectsFlushes)
             _world.Fail("moves", $"{move} was interrupted, but no client flushes or swaps a database");
         if (move.State == WatchedMove.Cancelled && !_cancellations.Exists(order => order.Node == move.Source && (order.Slot is not { } slot || move.Has(slot))))
             _world.Fail("moves", $"nobody has cancelled {move}");

@@ -390,7 +390,7 @@ internal static class ServedCommandSamples
         new("command|getkeysandflags", "COMMAND GETKEYSANDFLAGS GET s", ReplyShape.Array),
         new("command|help", "COMMAND HELP", ReplyShape.Array),
         new("command|info", "COMMAND INFO get none", ReplyShape.Array),
-        new("command|list", "COMMAND LIST", ReplyShape.Set),
+        new("command|list", "COMMAND LIST", ReplyShape.Array),
         new("config|get", "CONFIG GET max*", ReplyShape.Map),
         new("config|help", "CONFIG HELP", ReplyShape.Array),
         new("config|resetstat", "CONFIG RESETSTAT", ReplyShape.Ok),

@@ -62,6 +62,10 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    public void The_reason_for_a_refused_EXEC_has_no_general_error_code() =>
+        Assert.Equal("(error) EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command", _node.Line("EXEC now"));
+
+    [Fact]
     public void EXEC_that_is_refused_says_EXECABORT_even_outside_a_transaction()
     {
         _other.Line("ACL SETUSER default >secret");

@@ -103,7 +103,7 @@ internal static class CommandReplies
         }
 
         CommandRow[] rows = [.. table.RowsAndSubcommands.Where(row => row.IsServed && filter(row))];
-        reply.Set(rows.Length);
+        reply.Array(rows.Length);
         foreach (CommandRow row in rows)
         {
             reply.Bulk(row.FullName);

@@ -1,0 +1,82 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>A real server on a loopback port, as sessions use it.</summary>
+internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServer
+{
+    private const int PollUs = 1000;
+
+    private readonly List<Socket> _open = [];
+
+    public ISessionSocket Connect()
+    {
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Connect(IPAddress.Loopback, port);
+        _open.Add(socket);
+        return new Connection(socket, _open);
+    }
+
+    public bool Await(Func<bool> isDone)
+    {
+        for (Stopwatch waited = Stopwatch.StartNew(); !isDone();)
+        {
+            if (waited.Elapsed > patience || _open.Count == 0)
+            {
+                return false;
+            }
+
+            // A connection that the condition does not read stays readable, so the server needs its turn on a busy machine.
+            Thread.Yield();
+            Socket.Select(_open.ToList(), null, null, PollUs);
+        }
+
+        return true;
+    }
+
+    public void Pause() => Thread.Sleep(1);
+
+    private sealed class Connection(Socket socket, List<Socket> open) : ISessionSocket
+    {
+        public void Send(ReadOnlySpan<byte> bytes)
+        {
+            if (open.Contains(socket))
+            {
+                socket.Send(bytes, SocketFlags.None, out _);
+            }
+        }
+
+        public void ShutDownSending()
+        {
+            try
+            {
+                socket.Shutdown(SocketShutdown.Send);
+            }
+            catch (SocketException)
+            {
+                // The server has ended the connection, which the next read shows.
+            }
+        }
+
+        public byte[]? Receive()
+        {
+            if (!socket.Poll(0, SelectMode.SelectRead))
+            {
+                return [];
+            }
+
+            byte[] bytes = new byte[Math.Max(1, socket.Available)];
+            int count = socket.Receive(bytes, SocketFlags.None, out _);
+            return count > 0 ? bytes[..count] : null;
+        }
+
+        public void Dispose()
+        {
+            open.Remove(socket);
+            socket.Dispose();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.EndToEnd.Tests.Differential.Sessions;
+using AkkaKv.EndToEnd.Tests.Harness;
+using Xunit.Abstractions;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>
+/// Random sessions of several clients at a router and at one redis-server. <c>DIFFERENTIAL_SESSIONS</c> says how many, and
+/// <c>DIFFERENTIAL_FIRST_SESSION</c> the seed of the first.
+/// </summary>
+public sealed class SessionDifferentialTests(ITestOutputHelper output)
+{
+    private const int SessionsDefault = 25;
+    private const int FailuresShownMax = 8;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PatienceWhileShrinking = TimeSpan.FromMilliseconds(500);
+    private static readonly string[] WithoutFailovers = ["--set", "akkakv.sentinel.master-defaults.down-after=60s"];
+
+    /// <summary>The rows that no session executes, by their names or their command's, and why.</summary>
+    private static readonly (string Reason, string[] Rows)[] NotDrawn =
+    [
+        ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking"]),
+        ("servers send them to each other", ["replconf", "client|routed"]),
+        ("they write files, and the reply depends on a save that is still running", ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
+        ("there are no modules", ["module|load", "module|loadex", "module|unload"]),
+        ("its lines have times and addresses", ["monitor"]),
+        ("it tells of failovers, which a single server does not have", ["client|maint_notifications"]),
+        ("it takes seconds", ["pfselftest"]),
+        ("without a subcommand it lists each server's own table", ["command"]),
+    ];
+
+    /// <summary>What fails here too is not the router's fault.</summary>
+    [RequiresProgram("redis-server")]
+    public async Task A_data_node_does_what_redis_server_does()
+    {
+        using DataNode node = await DataNode.StartAsync();
+        Compare(node.Port, new SessionOptions(HasShards: false) { HasRouter = false });
+    }
+
+    [RequiresProgram("redis-server")]
+    public async Task A_router_of_one_master_does_what_redis_server_does()
+    {
+        using LocalCluster cluster = await LocalCluster.StartAsync(replicas: 1, sentinels: 1, WithoutFailovers);
+        Compare(cluster.RouterPort, new SessionOptions(HasShards: false));
+    }
+
+    [RequiresProgram("redis-server")]
+    public async Task A_router_of_three_shards_does_what_redis_server_does()
+    {
+        using LocalCluster cluster = await LocalCluster.StartShardsAsync(3, replicas: 0, WithoutFailovers);
+        Compare(cluster.RouterPort, new SessionOptions(HasShards: true));
+    }
+
+    [Fact]
+    public void Every_served_row_is_drawn_or_listed_with_a_reason()
+    {
+        SessionOptions options = new(HasShards: true) { HasNewerCommands = true };
+        HashSet<CommandRow?> drawn =
+            [.. Enumerable.Range(1, 400).SelectMany(seed => SessionGenerator.Draw(seed, options)).SelectMany(step => step.Requests).Select(DocumentedDifferences.RowOf)];
+        HashSet<string> listed = [.. NotDrawn.SelectMany(group => group.Rows)];
+
+        Assert.Equal("", string.Join(' ', CommandTable.Default.RowsAndSubcommands
+            .Where(row => row.Handler is not null && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster"))
+            .Select(row => row.FullName)));
+    }
+
+    private void Compare(int port, SessionOptions options)
+    {
+        using RealRedis redis = new();
+        (int first, int count) = (DifferentialTest.Setting("DIFFERENTIAL_FIRST_SESSION", 1), DifferentialTest.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
+        Dictionary<string, string> failures = [];
+        (int sessions, int requests) = (0, 0);
+        for (int seed = first; seed < first + count && failures.Count < FailuresShownMax; seed++)
+        {
+            (SessionDifference? difference, List<SessionStep> played, int sent) = Play(SessionGenerator.Draw(seed, options), Patience);
+            (sessions, requests) = (sessions + 1, requests + sent);
+            if (difference is not null && !failures.ContainsKey(difference.Kind))
+            {
+                List<SessionStep> shortest = Shrinker.Shrink(played, steps =>
+                {
+                    SessionDifference? again = Play(steps, PatienceWhileShrinking).Difference;
+                    difference = again?.Kind == difference.Kind ? again : difference;
+                    return again?.Kind == difference.Kind;
+                });
+                failures[difference.Kind] = $"Session {seed}: {difference.Text}\nShortest failing session:\n{SessionStep.Print(shortest)}";
+                output.WriteLine(failures[difference.Kind]);
+            }
+        }
+
+        output.WriteLine($"{sessions} sessions, {requests} requests");
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures.Values));
+
+        (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(List<SessionStep> steps, TimeSpan patience)
+        {
+            using SessionRun run = new(new LoopbackServer(redis.Port, Patience), new LoopbackServer(port, patience), options);
+            return (run.Play(steps), run.Played, run.Requests);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using System.Globalization;
+using System.Text;
+
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>The ids that one server has told the clients of a session. The two servers count differently, so both are translated.</summary>
+internal sealed class ClientIds
+{
+    private const long Unknown = 999_999_999;
+
+    private readonly Dictionary<int, long> _latest = [];
+    private readonly Dictionary<long, int> _clients = [];
+
+    public IEnumerable<long> All => _clients.Keys;
+
+    public void Note(int client, Request? request, Frame reply)
+    {
+        if (request?.ToString() == "CLIENT ID" && reply.Bytes[0] == ':')
+        {
+            _latest[client] = reply.Value.Integer;
+            _clients[reply.Value.Integer] = client;
+        }
+    }
+
+    /// <summary>The request with this server's ids in the place of <c>@0</c>, <c>@1</c> and so on.</summary>
+    public Request Fill(Request request) => request.Name != "CLIENT" ? request : new Request([.. request.Arguments.Select(argument => argument is [(byte)'@', var digit]
+        ? Encoding.ASCII.GetBytes(_latest.GetValueOrDefault(digit - '0', Unknown).ToString(CultureInfo.InvariantCulture))
+        : argument)]);
+
+    public string NameOf(long id) => _clients.TryGetValue(id, out int client) ? $"@{client}" : id.ToString(CultureInfo.InvariantCulture);
+}

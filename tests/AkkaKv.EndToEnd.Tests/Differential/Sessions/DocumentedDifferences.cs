@@ -1,0 +1,132 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>What becomes of a drawn request.</summary>
+internal enum Treatment
+{
+    Compared,
+
+    /// <summary>The router must answer with an error. The single server gets an unknown command in its place.</summary>
+    Refused,
+
+    /// <summary>Neither gets it: its replies cannot be compared.</summary>
+    LeftOut,
+}
+
+/// <summary>
+/// The rows of docs/compatibility.md that decide, for one connection, which requests the router answers otherwise than a single server.
+/// It learns the connection's state from the single server's replies, so that any part of a session is a valid session.
+/// </summary>
+internal sealed class DocumentedDifferences(SessionOptions options)
+{
+    private static readonly string[] Split = ["MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "SSUBSCRIBE", "SUNSUBSCRIBE"];
+    private static readonly string[] ForOneServer = ["REPLICAOF", "SLAVEOF", "FAILOVER", "SHUTDOWN", "PSYNC", "SYNC"];
+    private static readonly string[] ForAllShards = ["KEYS", "DBSIZE", "FLUSHALL", "FLUSHDB", "SCAN", "RANDOMKEY", "SWAPDB"];
+    private static readonly string[] Blocking = ["BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"];
+
+    /// <summary>A value that was copied to another node may be stored in another way there.</summary>
+    private static readonly string[] AboutStorage = ["OBJECT", "PFDEBUG", "XINFO"];
+
+    private static readonly string[] QueuedWithoutKeys =
+    [
+        "multi", "exec", "discard", "unwatch", "reset", "quit", "ping", "echo", "select", "publish", "auth", "save", "subscribe", "unsubscribe", "psubscribe",
+        "client|setname", "client|getname", "acl|whoami",
+    ];
+
+    private int? _slot;
+    private bool _hasSubscribed;
+    private bool _ignoresOwnBroadcasts;
+
+    public bool IsInTransaction { get; private set; }
+
+    /// <summary>Whether WATCH was ever sent.</summary>
+    public bool HasWatched { get; private set; }
+
+    public static bool MayBlock(Request request) =>
+        Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
+
+    public static bool Has(Request request, string word) =>
+        request.Arguments.Any(argument => Encoding.Latin1.GetString(argument).Equals(word, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Null if the command is unknown or has a wrong number of arguments.</summary>
+    public static CommandRow? RowOf(Request request) =>
+        CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row && row.AcceptsCount(request.Arguments.Length) ? row : null;
+
+    public static List<int> KeyPlaces(Request request)
+    {
+        List<(int Position, KeySpec Spec)> keys = [];
+        return RowOf(request) is { } row && KeyExtraction.TryFind(row, new OwnedArguments(request.Arguments).View, keys, withChannels: true)
+            ? [.. keys.Select(key => key.Position)]
+            : [];
+    }
+
+    public Treatment Judge(Request request)
+    {
+        if (RowOf(request) is not { } row)
+        {
+            return Treatment.Compared;
+        }
+
+        bool isScript = row.Group == CommandGroup.Scripting && row.Parent is null;
+
+        // Redis 7.0 writes a message for the publisher itself into the middle of the reply.
+        bool mayHearItself = _hasSubscribed && (isScript || (IsInTransaction && request.Name is "PUBLISH" or "SPUBLISH"));
+        if (mayHearItself || (isScript && _ignoresOwnBroadcasts) || (options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name))
+            || (options.HasShards && request.Name == "SCAN"))
+        {
+            return Treatment.LeftOut;
+        }
+
+        int[] slots = SlotsOf(request);
+        if (options.HasShards && (ForOneServer.Contains(request.Name) || (slots.Length > 1 && !Split.Contains(request.Name) && request.Name != "WATCH")))
+        {
+            return Treatment.Refused;
+        }
+
+        bool isOfOtherSlot = options.HasShards && (slots.Length > 1 || slots.Any(slot => slot != (_slot ?? slot)));
+        return IsInTransaction ? JudgeQueued(request, row, slots.Length > 0, isOfOtherSlot)
+            : request.Name == "WATCH" && isOfOtherSlot ? Treatment.LeftOut
+            : Treatment.Compared;
+    }
+
+    /// <summary>Notes a request that the single server got, and the first thing that it answered.</summary>
+    public void Note(Request request, Frame? reply)
+    {
+        bool isAccepted = reply is { Value.IsError: false };
+        _hasSubscribed |= request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
+        _ignoresOwnBroadcasts |= Has(request, "BCAST") && Has(request, "NOLOOP");
+        HasWatched |= request.Name == "WATCH";
+        if (isAccepted && (IsInTransaction || request.Name == "WATCH") && SlotsOf(request) is [var slot])
+        {
+            _slot = slot;
+        }
+
+        bool isAborted = reply?.Text.StartsWith("-EXECABORT", StringComparison.Ordinal) == true;
+        if (isAborted || (isAccepted && (request.Name is "EXEC" or "DISCARD" or "RESET" || (request.Name == "UNWATCH" && !IsInTransaction))))
+        {
+            (IsInTransaction, _slot) = (false, null);
+        }
+
+        IsInTransaction |= isAccepted && request.Name == "MULTI";
+    }
+
+    private static int[] SlotsOf(Request request) => [.. KeyPlaces(request).Select(place => (int)KeySlot.Of(request.Arguments[place])).Distinct()];
+
+    private Treatment JudgeQueued(Request request, CommandRow row, bool hasKeys, bool isOfOtherSlot)
+    {
+        bool isSubscription = request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
+        if ((options.HasRouter && isSubscription && request.Arguments.Length != 2) || (options.HasShards && ForAllShards.Contains(request.Name)))
+        {
+            return Treatment.Refused;
+        }
+
+        // The elements of EXEC's reply are compared byte for byte.
+        bool isExact = !ReplyComparison.IsApproximate(request) && request.Name is not ("DUMP" or "MEMORY");
+        bool isKnown = hasKeys || QueuedWithoutKeys.Contains(row.FullName) || (!options.HasShards && request.Name == "DBSIZE");
+        return isExact && isKnown && !isOfOtherSlot ? Treatment.Compared : Treatment.LeftOut;
+    }
+}

@@ -1,0 +1,79 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>
+/// The messages and invalidations that the single server has sent on one connection, and the router has yet to send. Messages of one channel
+/// keep their order. A key is invalidated at least once in each turn in which the single server did so, and never more often in all: a
+/// server joins the invalidations of one pipeline.
+/// </summary>
+internal sealed class ExpectedPushes(SessionOptions options)
+{
+    private const string AllKeys = "all keys";
+
+    private readonly Dictionary<string, Queue<string>> _messages = [];
+    private readonly Dictionary<string, int> _allowed = [];
+    private readonly HashSet<string> _due = [];
+
+    /// <summary>After the router has invalidated everything by itself, it owes no invalidation for what was read before.</summary>
+    private HashSet<string>? _invalidatedSinceFlush;
+
+    /// <summary>Something that has not come; null if everything has.</summary>
+    public string? Missing => _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
+
+    public static bool IsPush(Frame frame) => frame.Value is { Kind: RespKind.Array or RespKind.Push, Items: [{ Kind: RespKind.Bulk } kind, _, ..] }
+        && kind.Text is "message" or "pmessage" or "smessage" or "invalidate" or "tracking-redir-broken";
+
+    public void Expect(Frame push)
+    {
+        if (InvalidatedKeys(push.Value) is not { } keys)
+        {
+            _messages.TryAdd(SequenceOf(push), []);
+            _messages[SequenceOf(push)].Enqueue(push.ToString());
+            return;
+        }
+
+        foreach (string key in keys)
+        {
+            _allowed[key] = _allowed.GetValueOrDefault(key) + (key == AllKeys && options.HasShards ? SessionGenerator.Tags.Length : 1);
+            _due.Add(key);
+        }
+    }
+
+    /// <summary>Whether the router's push was expected.</summary>
+    public bool Accept(Frame push)
+    {
+        if (InvalidatedKeys(push.Value) is not { } keys)
+        {
+            return _messages.TryGetValue(SequenceOf(push), out Queue<string>? queue) && queue.TryDequeue(out string? next) && next == push.ToString();
+        }
+
+        if (keys is [AllKeys] && options.Disturbance != Disturbance.None)
+        {
+            _invalidatedSinceFlush = [];
+            _due.Clear();
+            return true;
+        }
+
+        _due.ExceptWith(keys);
+        return keys.All(key => (_allowed[key] = _allowed.GetValueOrDefault(key) - 1) >= 0);
+    }
+
+    /// <summary>Called when the single server has finished a turn.</summary>
+    /// <param name="invalidationsMayBeLost">Whether the turn may end the tracking before a server gets to send them.</param>
+    public void EndTurn(bool invalidationsMayBeLost) => _due.RemoveWhere(key => _invalidatedSinceFlush?.Add(key) == true || invalidationsMayBeLost);
+
+    private static string[]? InvalidatedKeys(RespValue push) =>
+        push[0].Text == "tracking-redir-broken" ? ["the broken redirection"]
+        : push[0].Text != "invalidate" && push[1].Text != PushStories.InvalidationChannel ? null
+        : push.Items[^1].IsNull ? [AllKeys]
+        : [.. push.Items[^1].Items.Select(key => Request.Quote(key.Bytes))];
+
+    /// <summary>Scripts and transactions publish at the shard of their keys, and shards have no order among each other.</summary>
+    private string SequenceOf(Frame message)
+    {
+        IReadOnlyList<RespValue> parts = message.Value.Items;
+        bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushStories.Ordered, StringComparison.Ordinal) || parts[^2].Text.StartsWith("__key", StringComparison.Ordinal);
+        return string.Join(' ', isOrdered ? parts.SkipLast(1) : parts);
+    }
+}

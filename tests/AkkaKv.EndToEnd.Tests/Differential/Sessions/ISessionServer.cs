@@ -1,0 +1,24 @@
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>A real or simulated server, and the time that passes while its clients wait.</summary>
+internal interface ISessionServer
+{
+    ISessionSocket Connect();
+
+    /// <summary>Waits until the condition, which reads from the sockets, holds. False if that takes too long.</summary>
+    bool Await(Func<bool> isDone);
+
+    /// <summary>Gives the server time to read what was sent.</summary>
+    void Pause();
+}
+
+/// <summary>A connection that never waits. Sending on one that has ended does nothing.</summary>
+internal interface ISessionSocket : IDisposable
+{
+    void Send(ReadOnlySpan<byte> bytes);
+
+    void ShutDownSending();
+
+    /// <summary>What has arrived, which may be nothing. Null when the server has ended the connection and everything is read.</summary>
+    byte[]? Receive();
+}

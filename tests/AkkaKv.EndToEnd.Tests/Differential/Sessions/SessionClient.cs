@@ -1,0 +1,118 @@
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>Where the router did not do what the single server did.</summary>
+/// <param name="Kind">Stays the same when the session is shortened.</param>
+/// <param name="Text">For the reader.</param>
+/// <param name="IsDocumented">Whether docs/compatibility.md allows it. The session ends all the same, because the data may differ from here on.</param>
+internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
+
+/// <summary>One client with its two connections: it notes what the single server sends, and expects the same from the router.</summary>
+internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
+{
+    private readonly Queue<(Request? Request, Treatment Treatment, Frame Reply)> _replies = [];
+
+    public SessionConnection AtSingle { get; } = new(single.Server);
+
+    public SessionConnection AtRouter { get; } = new(router.Server);
+
+    public DocumentedDifferences Rules { get; } = new(options);
+
+    public ExpectedPushes Pushes { get; } = new(options);
+
+    /// <summary>Whether the single server has yet to answer a blocking command.</summary>
+    public bool IsBlocked { get; set; }
+
+    /// <summary>What the router still owes; null if nothing. Pushes may be lost with a connection that ends.</summary>
+    public SessionDifference? Missing =>
+        _replies.TryPeek(out var next) ? Difference($"no reply to {next.Request?.Name}", $"{next.Request}", next.Reply, "nothing")
+        : AtSingle.IsClosed ? (AtRouter.IsClosed ? null : Difference("not closed", "the end of the connection", "closed", "open"))
+        : Pushes.Missing is { } push ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == Disturbance.Crashes }
+        : null;
+
+    /// <summary>Reads from the single server, and returns the first reply.</summary>
+    /// <param name="request">The request of this client that is being answered, if any.</param>
+    /// <param name="treatment">How the router treats that request.</param>
+    public Frame? ReadSingle(Request? request = null, Treatment treatment = Treatment.Compared)
+    {
+        Frame? first = null;
+        foreach (Frame frame in AtSingle.Take())
+        {
+            if (ExpectedPushes.IsPush(frame))
+            {
+                Pushes.Expect(frame);
+                continue;
+            }
+
+            first ??= frame;
+            IsBlocked = false;
+            single.Ids.Note(number, request, frame);
+            _replies.Enqueue((request, treatment, frame));
+        }
+
+        return first;
+    }
+
+    /// <summary>Closes the connection to the router without reading from it.</summary>
+    public void Abandon()
+    {
+        _replies.Clear();
+        AtRouter.Dispose();
+    }
+
+    /// <summary>Reads from the router, and returns the first difference.</summary>
+    public SessionDifference? ReadRouter()
+    {
+        if (AtRouter.Take().Select(Compare).FirstOrDefault(difference => difference is not null) is { } difference)
+        {
+            return difference;
+        }
+
+        if (!AtRouter.IsClosed || (AtSingle.IsClosed && _replies.Count == 0))
+        {
+            return null;
+        }
+
+        string expected = _replies.TryPeek(out var next) ? $"{next.Reply} for {next.Request}" : "open";
+        return Difference("closed", "the end of the connection", expected, "closed") with { IsDocumented = options.Disturbance == Disturbance.Crashes };
+    }
+
+    public void Dispose()
+    {
+        AtSingle.Dispose();
+        AtRouter.Dispose();
+    }
+
+    private SessionDifference? Compare(Frame actual)
+    {
+        if (ExpectedPushes.IsPush(actual))
+        {
+            string? missing = Pushes.Missing;
+            return Pushes.Accept(actual) ? null : Difference("extra push", "a push", missing ?? "nothing", actual);
+        }
+
+        if (!_replies.TryDequeue(out var next))
+        {
+            return Difference("extra reply", "no request", "nothing", actual) with { IsDocumented = IsDocumented(null, actual) };
+        }
+
+        (Request? request, Treatment treatment, Frame expected) = next;
+        router.Ids.Note(number, request, actual);
+        if (treatment == Treatment.Refused)
+        {
+            return actual.Value.IsError ? null : Difference($"{request?.Name} is not refused", $"{request}", "(the router should refuse it)", actual);
+        }
+
+        bool isSame = request is null
+            ? expected.Text == actual.Text
+            : ReplyComparison.Same(request, expected.Bytes, actual.Bytes)
+                || (expected.Bytes[0] == actual.Bytes[0] && SessionReplies.Essence(request, expected, single.Ids) == SessionReplies.Essence(request, actual, router.Ids));
+        return isSame ? null : Difference($"reply to {request?.Name}", request?.ToString() ?? "the end of a wait", expected, actual) with { IsDocumented = IsDocumented(request, actual) };
+    }
+
+    private bool IsDocumented(Request? request, Frame reply) =>
+        (options.Disturbance != Disturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
+        || (options.Disturbance == Disturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
+
+    private SessionDifference Difference(string kind, string subject, object expected, object actual) =>
+        new(kind, $"client {number}, {subject}\n  single server: {expected}\n  router:        {actual}");
+}

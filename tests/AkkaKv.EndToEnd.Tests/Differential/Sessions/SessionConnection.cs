@@ -1,0 +1,122 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>A reply or a push.</summary>
+internal sealed record Frame(byte[] Bytes, RespValue Value)
+{
+    private const int ShownBytesMax = 400;
+
+    public string Text => Encoding.Latin1.GetString(Bytes);
+
+    public override string ToString() => Text[..Math.Min(ShownBytesMax, Bytes.Length)].Replace("\r\n", " ", StringComparison.Ordinal);
+}
+
+/// <summary>A client's connection to one of the two servers.</summary>
+internal sealed class SessionConnection(ISessionServer server) : IDisposable
+{
+    private readonly ISessionSocket _socket = server.Connect();
+    private byte[] _unread = [];
+
+    /// <summary>Whether the connection has ended, and all its frames are taken.</summary>
+    public bool IsClosed { get; private set; }
+
+    public static byte[] Encode(IEnumerable<Request> requests)
+    {
+        OutputBuffer output = new();
+        foreach (Request request in requests)
+        {
+            request.WriteTo(output);
+        }
+
+        return output.ToArray();
+    }
+
+    public void Send(Request request) => _socket.Send(Encode([request]));
+
+    /// <summary>Sends a pipeline in pieces that are cut anywhere, and some of its requests in the inline form.</summary>
+    public void SendInPieces(IEnumerable<Request> requests, Random random)
+    {
+        byte[] bytes = [.. requests.SelectMany(request => random.Next(10) == 0 && IsPlainText(request) ? Encoding.Latin1.GetBytes($"{request}\r\n") : Encode([request]))];
+        int start = 0;
+        foreach (int cut in Enumerable.Range(0, random.Next(2) * random.Next(1, 5)).Select(_ => random.Next(bytes.Length + 1)).Order())
+        {
+            _socket.Send(bytes.AsSpan(start..cut));
+            start = cut;
+            server.Pause();
+        }
+
+        _socket.Send(bytes.AsSpan(start));
+    }
+
+    public void SendAtOnce(IEnumerable<Request> requests) => _socket.Send(Encode(requests));
+
+    public void End(Ending ending)
+    {
+        switch (ending)
+        {
+            case Ending.HalfClose:
+                _socket.ShutDownSending();
+                break;
+            case Ending.Close:
+                Dispose();
+                break;
+            case Ending.ProtocolError:
+                _socket.Send("*1\r\n$x\r\n"u8);
+                break;
+        }
+    }
+
+    /// <summary>The whole frames that have arrived since the last call.</summary>
+    public List<Frame> Take()
+    {
+        List<Frame> frames = [];
+        while (!IsClosed && Receive())
+        {
+            int start = 0;
+            for (int end = 0; new ReplyReader().Read(_unread, ref end, out RespValue value) == ParseStatus.Ok; start = end)
+            {
+                frames.Add(new Frame(_unread[start..end], value));
+            }
+
+            _unread = _unread[start..];
+        }
+
+        return frames;
+    }
+
+    /// <summary>The replies to requests that have one each; fewer if the connection ends or they do not come.</summary>
+    public List<Frame> Ask(IReadOnlyList<Request> requests)
+    {
+        SendAtOnce(requests);
+        List<Frame> replies = [];
+        server.Await(() =>
+        {
+            replies.AddRange(Take());
+            return replies.Count >= requests.Count || IsClosed;
+        });
+        return replies;
+    }
+
+    public void Dispose()
+    {
+        IsClosed = true;
+        _socket.Dispose();
+    }
+
+    private static bool IsPlainText(Request request) =>
+        request.Arguments.All(argument => argument.Length > 0 && argument.All(character => char.IsAsciiLetterOrDigit((char)character)));
+
+    private bool Receive()
+    {
+        if (_socket.Receive() is not { } bytes)
+        {
+            Dispose();
+            return false;
+        }
+
+        _unread = bytes.Length == 0 ? _unread : [.. _unread, .. bytes];
+        return bytes.Length > 0;
+    }
+}

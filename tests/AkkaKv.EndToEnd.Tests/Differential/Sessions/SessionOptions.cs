@@ -1,0 +1,29 @@
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>What happens to the cluster while sessions run.</summary>
+internal enum Disturbance
+{
+    None,
+
+    /// <summary>Slots move, and masters give their role away.</summary>
+    Planned,
+
+    /// <summary>Masters are killed.</summary>
+    Crashes,
+}
+
+/// <summary>What the router and the single server of a comparison are like.</summary>
+/// <param name="HasShards">Whether the router has shards.</param>
+internal sealed record SessionOptions(bool HasShards)
+{
+    /// <summary>False if a data node stands in the router's place.</summary>
+    public bool HasRouter { get; init; } = true;
+
+    public Disturbance Disturbance { get; init; }
+
+    /// <summary>The single server is an AkkaKv node, which also has commands that are newer than Redis 7.0.</summary>
+    public bool HasNewerCommands { get; init; }
+
+    /// <summary>The password that the default user is configured with. Null: it has none, and sessions may set one.</summary>
+    public string? Password { get; init; }
+}

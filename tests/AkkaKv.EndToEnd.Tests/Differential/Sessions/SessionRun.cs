@@ -1,0 +1,185 @@
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>
+/// Plays one session at a single server and at a router. The single server gets a turn first, request by request, which shows what each
+/// request brings about on every connection. Then the router gets the turn as one pipeline, and must bring about the same.
+/// </summary>
+internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
+{
+    /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>
+    private static readonly string[] ChangeDelivery = ["RESET", "QUIT", "HELLO", "SUBSCRIBE", "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "SSUBSCRIBE", "SUNSUBSCRIBE"];
+
+    private static readonly Request Unknown = Request.Of("REFUSED");
+
+    private readonly SessionSide _single = new(singleServer, options);
+    private readonly SessionSide _router = new(routerServer, options);
+    private readonly Dictionary<int, SessionClient> _clients = [];
+    private bool _hasBroadcasts;
+
+    /// <summary>How many requests the router got from the session's clients.</summary>
+    public int Requests { get; private set; }
+
+    /// <summary>The steps up to the first difference.</summary>
+    public List<SessionStep> Played { get; } = [];
+
+    /// <summary>Returns the first difference, if any.</summary>
+    public SessionDifference? Play(IEnumerable<SessionStep> steps)
+    {
+        if ((_single.Clear() ?? _router.Clear()) is { } failure)
+        {
+            return OfObserver("preparation", "OK", failure);
+        }
+
+        SessionDifference? difference = AwaitSameStanding();
+        foreach (IGrouping<int, SessionStep> turn in steps.GroupBy(step => step.Turn).TakeWhile(_ => difference is null))
+        {
+            Played.AddRange(turn);
+            difference = PlayTurn(turn.Key, turn.First().Client, [.. turn.SelectMany(step => step.Requests)], turn.Last().Ending);
+        }
+
+        return difference ?? AwaitSameStanding() ?? CompareData() ?? AwaitRouter();
+    }
+
+    public void Dispose()
+    {
+        foreach (SessionClient client in _clients.Values)
+        {
+            client.Dispose();
+        }
+
+        _single.Dispose();
+        _router.Dispose();
+    }
+
+    private SessionDifference? PlayTurn(int turn, int number, List<Request> drawn, Ending ending)
+    {
+        if (!_clients.TryGetValue(number, out SessionClient? client))
+        {
+            _clients[number] = client = new SessionClient(number, _single, _router, options);
+        }
+
+        if (client.IsBlocked)
+        {
+            // Further requests would race with those of the client that ends the wait.
+            (drawn, ending) = ([], ending == Ending.ProtocolError ? Ending.None : ending);
+        }
+
+        bool wasBlocked = client.IsBlocked;
+        List<Request> sent = PlayAtSingle(client, drawn, ending);
+        Requests += sent.Count;
+        _hasBroadcasts |= sent.Exists(request => DocumentedDifferences.Has(request, "BCAST"));
+        foreach (SessionClient each in _clients.Values)
+        {
+            each.Pushes.EndTurn(_hasBroadcasts && (ending != Ending.None || sent.Exists(request => ChangeDelivery.Contains(request.Name))));
+        }
+
+        if (ending == Ending.Close)
+        {
+            client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
+            client.Abandon();
+        }
+        else
+        {
+            client.AtRouter.SendInPieces(sent.Select(_router.Ids.Fill), new Random(turn));
+            client.AtRouter.End(ending);
+        }
+
+        if (AwaitRouter() is { } difference)
+        {
+            return difference;
+        }
+
+        int[] closed = [.. _clients.Where(pair => pair.Value.AtSingle.IsClosed).Select(pair => pair.Key)];
+        Array.ForEach(closed, gone => _clients.Remove(gone));
+        return closed.Length > 0 || (client.IsBlocked && !wasBlocked) ? AwaitSameStanding() : null;
+    }
+
+    /// <summary>Returns the requests that the router is to get.</summary>
+    private List<Request> PlayAtSingle(SessionClient client, List<Request> drawn, Ending ending)
+    {
+        List<Request> sent = [];
+
+        // An id that is told in this turn is not known when the router's pipeline is written.
+        foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
+        {
+            Treatment treatment = client.Rules.Judge(request);
+            if (treatment == Treatment.LeftOut)
+            {
+                continue;
+            }
+
+            sent.Add(request);
+            if (client.AtSingle.IsClosed)
+            {
+                continue;
+            }
+
+            client.AtSingle.Send(treatment == Treatment.Refused ? Unknown : filled);
+            _single.CatchUp();
+            Frame? reply = client.ReadSingle(request, treatment);
+            if (reply is null && DocumentedDifferences.MayBlock(request))
+            {
+                client.IsBlocked = true;
+                if (DocumentedDifferences.Has(request, DataStories.ShortTimeout))
+                {
+                    singleServer.Await(() => client.ReadSingle(request) is not null);
+                }
+            }
+
+            client.Rules.Note(request, reply);
+        }
+
+        if (ending != Ending.None && !client.AtSingle.IsClosed)
+        {
+            client.AtSingle.End(ending);
+        }
+
+        _single.CatchUp();
+        foreach (SessionClient each in _clients.Values)
+        {
+            each.ReadSingle();
+        }
+
+        return sent;
+    }
+
+    private SessionDifference? AwaitRouter()
+    {
+        SessionDifference? difference = null;
+        routerServer.Await(() =>
+        {
+            difference = _clients.Values.Select(client => client.ReadRouter()).FirstOrDefault(found => found is not null);
+            return difference is not null || _clients.Values.All(client => client.Missing is null);
+        });
+        return difference ?? _clients.Values.Select(client => client.Missing).FirstOrDefault(missing => missing is not null);
+    }
+
+    private SessionDifference? AwaitSameStanding()
+    {
+        _single.CatchUp();
+        (string expected, string actual) = (_single.Standing(), "");
+        return routerServer.Await(() => (actual = _router.Standing()) == expected)
+            ? null
+            : AwaitRouter() ?? OfObserver("waiting clients, subscriptions and last writes", expected, actual);
+    }
+
+    private SessionDifference? CompareData()
+    {
+        List<Request> reads = _single.ReadsOfAllData();
+        (List<Frame> expected, List<Frame> actual) = (_single.Observer.Ask(reads), _router.Observer.Ask(reads));
+        for (int i = 0; i < reads.Count; i++)
+        {
+            if (i >= actual.Count || !ReplyComparison.Same(reads[i], expected[i].Bytes, actual[i].Bytes))
+            {
+                return OfObserver($"{reads[i]} at the end", expected[i].ToString(), actual.ElementAtOrDefault(i)?.ToString() ?? "no reply");
+            }
+        }
+
+        (string expectedKeys, string actualKeys) = (_single.ScannedKeys(), _router.ScannedKeys());
+        return expectedKeys == actualKeys ? null : OfObserver("SCAN at the end", expectedKeys, actualKeys);
+    }
+
+    private SessionDifference OfObserver(string subject, string expected, string actual) => new(
+        subject, $"{subject}\n  single server: {expected}\n  router:        {actual}",
+        options.Disturbance == Disturbance.Crashes && ((string[])["no reply", "-TRYAGAIN", "-UNKNOWNOUTCOME"]).Any(text => actual.Contains(text, StringComparison.Ordinal)));
+}

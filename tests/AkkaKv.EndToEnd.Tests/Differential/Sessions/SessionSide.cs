@@ -1,0 +1,103 @@
+using System.Globalization;
+
+namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
+
+/// <summary>One of the two servers of a session, with a connection from which the test itself prepares and inspects it.</summary>
+internal sealed class SessionSide(ISessionServer server, SessionOptions options) : IDisposable
+{
+    private const int DatabasesUsed = 4;
+
+    private static readonly Dictionary<string, string[]> Readers = new()
+    {
+        ["string"] = ["GET"],
+        ["list"] = ["LRANGE", "0", "-1"],
+        ["set"] = ["SMEMBERS"],
+        ["zset"] = ["ZRANGE", "0", "-1", "WITHSCORES"],
+        ["hash"] = ["HGETALL"],
+        ["stream"] = ["XRANGE", "-", "+"],
+    };
+
+    public ISessionServer Server => server;
+
+    public ClientIds Ids { get; } = new();
+
+    public SessionConnection Observer { get; } = new(server);
+
+    /// <summary>Undoes what earlier sessions did. Returns the reply that tells of a failure, if any.</summary>
+    public string? Clear()
+    {
+        Ask([.. (options.Password is { } password ? [password] : LoginStories.DefaultPasswords).Select(known => $"AUTH {known}")]);
+        string[] orders =
+        [
+            "CONFIG SET notify-keyspace-events  maxmemory-samples 5", "ACL DELUSER alice bob", "FLUSHALL", "SCRIPT FLUSH", "FUNCTION FLUSH",
+            .. options.Password is null ? ["CONFIG SET requirepass "] : Array.Empty<string>(),
+        ];
+        List<Frame> replies = Ask(orders);
+        return replies.Count < orders.Length ? "no reply" : replies.Find(reply => reply.Value.IsError)?.ToString();
+    }
+
+    /// <summary>Returns when a single server has executed what was sent to it before, and has sent all that follows from it.</summary>
+    public void CatchUp()
+    {
+        // The first reply may leave in the same round of the server's loop as the others, and before them.
+        Ask("PING");
+        Ask("PING");
+    }
+
+    /// <summary>What shows that a server has noticed the end of a connection or the beginning of a wait, for which no client gets a reply.</summary>
+    public string Standing()
+    {
+        List<Frame> replies = Ask(
+            "INFO clients", $"CLIENT LIST ID {string.Join(' ', Ids.All.Append(int.MaxValue).Select(id => id.ToString(CultureInfo.InvariantCulture)))}",
+            $"PUBSUB NUMSUB {string.Join(' ', PushStories.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushStories.ShardChannels)}", "PUBSUB NUMPAT",
+            $"MGET {string.Join(' ', LoginStories.LastWords)}");
+        return replies is [var info, var clients, .. var others]
+            ? $"{info.Text.Split("\r\n").FirstOrDefault(line => line.StartsWith("blocked_clients:", StringComparison.Ordinal))}, "
+                + $"{clients.Value.Text.Count(character => character == '\n')} known clients, {string.Join(", ", others)}"
+            : "no reply";
+    }
+
+    /// <summary>Requests that read everything that this server has.</summary>
+    public List<Request> ReadsOfAllData()
+    {
+        List<Request> reads = [];
+        for (int database = 0; database < DatabasesUsed; database++)
+        {
+            byte[][] keys = [.. Ask($"SELECT {database}", "KEYS *")[1].Value.Items.Select(key => key.Bytes)];
+            List<Frame> types = Observer.Ask([.. keys.Select(key => With(["TYPE"], key))]);
+            reads.AddRange(SessionStep.Of($"SELECT {database}", "KEYS *", "DBSIZE").Requests);
+            reads.AddRange(keys.Zip(types).SelectMany(pair => new[] { With(Readers[pair.Second.Value.Text], pair.First), With(["PEXPIRETIME"], pair.First) }));
+        }
+
+        return reads;
+    }
+
+    /// <summary>The keys that a whole scan of the first database finds.</summary>
+    public string ScannedKeys()
+    {
+        SortedSet<string> keys = new(StringComparer.Ordinal);
+        string cursor = "0";
+        do
+        {
+            if (Ask("SELECT 0", $"SCAN {cursor} COUNT 20") is not [_, { Value.Items: [var next, var found] }])
+            {
+                return "no reply";
+            }
+
+            keys.UnionWith(found.Items.Select(key => Request.Quote(key.Bytes)));
+            cursor = next.Text;
+        }
+        while (cursor != "0");
+        return string.Join(' ', keys);
+    }
+
+    public void Dispose() => Observer.Dispose();
+
+    private static Request With(string[] reader, byte[] key)
+    {
+        byte[][] arguments = Request.Of(reader).Arguments;
+        return new Request([arguments[0], key, .. arguments.Skip(1)]);
+    }
+
+    private List<Frame> Ask(params string[] lines) => Observer.Ask(SessionStep.Of(lines).Requests);
+}
