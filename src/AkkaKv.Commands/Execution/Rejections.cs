@@ -74,6 +74,12 @@ internal sealed class Rejections(CommandEngine engine)
             session.Reply.Error(error);
         }
 
+        // CLIENT CACHING was meant for this command, and must not decide about the next.
+        if (session is { Transaction: null, Tracking: { } tracking } && row?.Parent?.Name != "client")
+        {
+            tracking.IsCachingGiven = false;
+        }
+
         engine.Statistics.RecordError(session.Reply.LastErrorCode);
         return ExecutionResult.Continue;
     }

@@ -33,7 +33,7 @@ internal static class TrackingMessages
         }
 
         bool isPush = target.Reply.RespVersion > 2;
-        if (target.IsClosing || (!isPush && (target == session || !target.IsSubscribed)))
+        if (target.IsClosing || (!isPush && (tracking.RedirectTo == 0 || !target.IsSubscribed)))
         {
             return;
         }

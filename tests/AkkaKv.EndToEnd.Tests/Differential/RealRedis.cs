@@ -39,6 +39,8 @@ internal sealed class RealRedis : IDisposable
 
     public int Port { get; }
 
+    public bool HasEnded => _process.HasExited;
+
     public RawConnection Connect() => new(Port);
 
     public void Dispose()

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Commands.Table;
 using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 using AkkaKv.EndToEnd.Tests.Harness;
@@ -75,6 +76,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         for (int seed = first; seed < first + count && failures.Count < FailuresShownMax; seed++)
         {
             (SessionDifference? difference, List<SessionStep> played, int sent) = Play(SessionGenerator.Draw(seed, options), Patience);
+            Assert.False(redis.HasEnded, $"redis-server has ended in session {seed}:\n{SessionStep.Print(played)}");
             (sessions, requests) = (sessions + 1, requests + sent);
             if (difference is not null && !failures.ContainsKey(difference.Kind))
             {
@@ -95,7 +97,14 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(List<SessionStep> steps, TimeSpan patience)
         {
             using SessionRun run = new(new LoopbackServer(redis.Port, Patience), new LoopbackServer(port, patience), options);
-            return (run.Play(steps), run.Played, run.Requests);
+            try
+            {
+                return (run.Play(steps), run.Played, run.Requests);
+            }
+            catch (SocketException failure)
+            {
+                throw new InvalidOperationException($"{(redis.HasEnded ? "redis-server" : "AkkaKv")} has ended:\n{SessionStep.Print(run.Played)}", failure);
+            }
         }
     }
 }

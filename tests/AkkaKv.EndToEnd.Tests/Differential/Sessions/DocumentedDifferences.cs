@@ -71,26 +71,20 @@ internal sealed class DocumentedDifferences(SessionOptions options)
             return Treatment.Compared;
         }
 
-        bool isScript = row.Group == CommandGroup.Scripting && row.Parent is null;
-
-        // Redis 7.0 writes a message for the publisher itself into the middle of the reply.
-        bool mayHearItself = _hasSubscribed && (isScript || (IsInTransaction && request.Name is "PUBLISH" or "SPUBLISH"));
-        if (mayHearItself || (isScript && _ignoresOwnBroadcasts) || (options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name))
-            || (options.HasShards && request.Name == "SCAN"))
+        if (IsIncomparable(request, row))
         {
             return Treatment.LeftOut;
         }
 
         int[] slots = SlotsOf(request);
-        if (options.HasShards && (ForOneServer.Contains(request.Name) || (slots.Length > 1 && !Split.Contains(request.Name) && request.Name != "WATCH")))
+        bool isBoundToSlot = IsInTransaction || request.Name == "WATCH";
+        bool crosses = slots.Length > 1 ? isBoundToSlot || !Split.Contains(request.Name) : isBoundToSlot && slots.Any(slot => slot != (_slot ?? slot));
+        if (options.HasShards && (crosses || ForOneServer.Contains(request.Name)))
         {
-            return Treatment.Refused;
+            return IsInTransaction && request.Name == "WATCH" ? Treatment.LeftOut : Treatment.Refused;
         }
 
-        bool isOfOtherSlot = options.HasShards && (slots.Length > 1 || slots.Any(slot => slot != (_slot ?? slot)));
-        return IsInTransaction ? JudgeQueued(request, row, slots.Length > 0, isOfOtherSlot)
-            : request.Name == "WATCH" && isOfOtherSlot ? Treatment.LeftOut
-            : Treatment.Compared;
+        return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : Treatment.Compared;
     }
 
     /// <summary>Notes a request that the single server got, and the first thing that it answered.</summary>
@@ -100,9 +94,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _hasSubscribed |= request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         _ignoresOwnBroadcasts |= Has(request, "BCAST") && Has(request, "NOLOOP");
         HasWatched |= request.Name == "WATCH";
-        if (isAccepted && (IsInTransaction || request.Name == "WATCH") && SlotsOf(request) is [var slot])
+        if ((request.Name == "WATCH" ? isAccepted : IsInTransaction) && SlotsOf(request) is [var slot])
         {
-            _slot = slot;
+            _slot ??= slot;
         }
 
         bool isAborted = reply?.Text.StartsWith("-EXECABORT", StringComparison.Ordinal) == true;
@@ -116,7 +110,22 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     private static int[] SlotsOf(Request request) => [.. KeyPlaces(request).Select(place => (int)KeySlot.Of(request.Arguments[place])).Distinct()];
 
-    private Treatment JudgeQueued(Request request, CommandRow row, bool hasKeys, bool isOfOtherSlot)
+    private bool IsIncomparable(Request request, CommandRow row) => row switch
+    {
+        // Redis 7.0 writes a message for the publisher itself into the middle of the reply, and tells a NOLOOP client of its own scripts' writes.
+        { Group: CommandGroup.Scripting, Parent: null } => _hasSubscribed || _ignoresOwnBroadcasts,
+        { Name: "publish" or "spublish" } => _hasSubscribed && IsInTransaction,
+
+        // Redis 7.0 crashes when a subscriber takes its own channels away, and does not check the right to the key of a PFMERGE without sources.
+        { FullName: "acl|setuser" } => _hasSubscribed,
+        { Name: "pfmerge" } => request.Arguments.Length == 2,
+
+        // One call visits one shard. A whole scan is compared at the end of the session.
+        { FullName: "scan" } => options.HasShards,
+        _ => options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name),
+    };
+
+    private Treatment JudgeQueued(Request request, CommandRow row, bool hasKeys)
     {
         bool isSubscription = request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         if ((options.HasRouter && isSubscription && request.Arguments.Length != 2) || (options.HasShards && ForAllShards.Contains(request.Name)))
@@ -127,6 +136,6 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         // The elements of EXEC's reply are compared byte for byte.
         bool isExact = !ReplyComparison.IsApproximate(request) && request.Name is not ("DUMP" or "MEMORY");
         bool isKnown = hasKeys || QueuedWithoutKeys.Contains(row.FullName) || (!options.HasShards && request.Name == "DBSIZE");
-        return isExact && isKnown && !isOfOtherSlot ? Treatment.Compared : Treatment.LeftOut;
+        return isExact && isKnown ? Treatment.Compared : Treatment.LeftOut;
     }
 }

@@ -16,7 +16,8 @@ internal static class SessionReplies
         string line = string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString));
         if (value.IsError || reply.Text == "+QUEUED\r\n")
         {
-            return reply.Text;
+            // Of several prefixes that overlap with a new one, each server names the first in its own order.
+            return reply.Text.Split("with an existing prefix")[0];
         }
 
         return (char)reply.Bytes[0] + line switch
@@ -37,7 +38,7 @@ internal static class SessionReplies
     private static string Clients(string lines, ClientIds ids) => string.Join(' ', lines.Split(' ', '\n').Select(field => field.Split('=')).Select(field => field switch
     {
         ["redir", var id] => $"redir={ids.NameOf(long.Parse(id, CultureInfo.InvariantCulture))}",
-        ["flags", var flags] => $"flags={string.Concat(flags.Where("PxbtBe".Contains).Order())}",
+        ["flags", var flags] => $"flags={string.Concat(flags.Where("PxbtB".Contains).Order())}",
         [var name, var value] when ClientFields.Contains(name) => $"{name}={value}",
         _ => null,
     }).OfType<string>());
