@@ -53,15 +53,21 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         var client = new CountingClient(World.Queue, Connect(Router), "counter");
 
         // Longer than the master holds writes back for its successor.
-        Pause(replicas);
-        World.Run(50);
+        World.Logged += PauseWhenSelected;
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
         World.Run(2_000);
+        World.Logged -= PauseWhenSelected;
         Resume(replicas);
         World.Run(30_000);
         Assert.Equal(master, Master);
 
         CountThrough(client, _ => Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster")));
+
+        void PauseWhenSelected(Host host, string line)
+        {
+            if (host == Sentinel && line.Contains("+selected-slave", StringComparison.Ordinal))
+                Pause(replicas);
+        }
     }
 
     [Fact]

@@ -3,11 +3,11 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A client that goes away in the middle of a pipeline leaves nothing behind at the router of several shards.</summary>
+/// <summary>As with Redis, what a client has sent before it went away is executed.</summary>
 public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
-    public void Requests_that_wait_behind_an_unanswered_one_are_not_executed()
+    public void Requests_that_wait_behind_an_unanswered_one_are_executed()
     {
         Start(new() { Layout = Layout.DeclaredShards, Shards = 2, DownAfterMs = 10_000 });
         var client = Connect(Router);
@@ -23,6 +23,6 @@ public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest
         Resume(Node(1));
         World.Run(2_000);
 
-        Assert.Equal("0", Ask(Router, "EXISTS", "key"));
+        Assert.Equal("1", Ask(Router, "EXISTS", "key"));
     }
 }
