@@ -72,6 +72,8 @@ internal sealed class ClientLimits(RoutedClient client)
         Count(held - (held % CountedStep));
         if (held > Loop.Limits.ClientBytesMax)
             CloseFor(RouterErrorKind.MemoryLimit, "its requests and replies take more than akkakv.router.client-bytes");
+        else if (client.State.MustLogIn && client.UnsentBytes > PauseBytes)
+            CloseFor(RouterErrorKind.OutputLimit, "it has not logged in, and does not read its output");
         else
             CheckOutput();
     }

@@ -170,7 +170,10 @@ internal sealed class RoutedClient : RouterEndpoint
             return;
         if (_needsReview)
             Schedule();
-        if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : _takesNoRequests && Queue.Head is null)
+
+        // A client stays under the limits until its last long output has left.
+        var isAnswered = _takesNoRequests && Queue.Head is null;
+        if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
         {
             End();
             return;
@@ -180,6 +183,8 @@ internal sealed class RoutedClient : RouterEndpoint
             Output.Clear();
         _socket?.Send(Output);
         _socketBytes = _socket?.UnsentBytes ?? 0;
+        if (isAnswered && _socketBytes == 0)
+            Schedule();
         if (IsDismissed)
             Loop.ReviewAtTick(this);
         Resume();

@@ -191,13 +191,9 @@ internal sealed class Recovery(RoutedClient client)
 
     private void Repeat(Request request)
     {
-        if (MayWrite(request))
-        {
-            var earlier = HistoryOf(request.Lane!);
-            earlier.RepeatsAnySlot |= !IsMoved(request) || SlotOf(request) < 0;
-            earlier.RepeatedSlots.Add(SlotOf(request));
-        }
-
+        var earlier = HistoryOf(request.Lane!);
+        earlier.RepeatsAnySlot |= SlotOf(request) < 0 || !(IsMoved(request) || request.State == RequestState.Answered);
+        earlier.RepeatedSlots.Add(SlotOf(request));
         client.Queue.ClearReply(request);
         client.Queue.ClearReply(request.Root);
         request.State = request.Root.State = RequestState.Unsent;
@@ -205,7 +201,7 @@ internal sealed class Recovery(RoutedClient client)
 
     private LaneHistory HistoryOf(Lane lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new LaneHistory();
 
-    /// <summary>The writes of one lane: those behind the request that is looked at, and those before it that are repeated.</summary>
+    /// <summary>Of one lane: the writes behind the request that is looked at, and the requests before it that are repeated.</summary>
     private sealed class LaneHistory
     {
         public bool HasWrite { get; set; }
@@ -216,7 +212,7 @@ internal sealed class Recovery(RoutedClient client)
 
         public HashSet<int> RepeatedSlots { get; } = [];
 
-        /// <summary>Whether a repeated write may concern a read.</summary>
+        /// <summary>Whether a repeated request may concern a read, which must not show an older state than that one.</summary>
         public bool Precedes(Request read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
     }
 }
