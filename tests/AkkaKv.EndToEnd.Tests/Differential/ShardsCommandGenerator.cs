@@ -1,5 +1,4 @@
-using AkkaKv.Node.Router;
-using AkkaKv.Protocol;
+using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
@@ -14,7 +13,6 @@ internal sealed class ShardsCommandGenerator(int seed)
     private static readonly string[] Tags = ["{b}", "{c}", "{a}"];
 
     private readonly Random _random = new(seed);
-    private readonly CommandPlaces _places = new();
 
     public List<Step> Steps(int count) =>
     [
@@ -36,10 +34,9 @@ internal sealed class ShardsCommandGenerator(int seed)
         return new Step([.. step.Requests.Select(request => With(tag, request))]);
     }
 
-    private Request With(byte[] tag, Request request)
+    private static Request With(byte[] tag, Request request)
     {
-        List<int> keys = [];
-        _places.Find(new OwnedArguments(request.Arguments).View, keys);
+        List<int> keys = DocumentedDifferences.KeyPlaces(request);
         return new Request([.. request.Arguments.Select((argument, place) => keys.Contains(place) ? [.. tag, .. argument] : argument)]);
     }
 }

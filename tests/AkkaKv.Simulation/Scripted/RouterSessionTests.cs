@@ -33,10 +33,10 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : ScriptedTest(
 
     [Fact]
     public void Clients_notice_nothing_of_slots_that_move() =>
-        Compare(Shards, Disturbance.Planned, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
+        Compare(Shards, Disturbance.Moves, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
 
     [Fact]
-    public void Clients_notice_nothing_of_a_cluster_that_grows_and_is_drained() => Compare(Shards, Disturbance.Planned, upheavals =>
+    public void Clients_notice_nothing_of_a_cluster_that_grows_and_is_drained() => Compare(Shards, Disturbance.Moves, upheavals =>
     {
         upheavals.Repeat(300, upheavals.Grow);
         upheavals.Repeat(1_500, upheavals.DrainOrRefill);
@@ -44,10 +44,10 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : ScriptedTest(
 
     [Fact]
     public void Clients_notice_nothing_of_a_single_master_that_hands_over() =>
-        Compare(new() { AppendFsync = null, HasPassword = true }, Disturbance.Planned, upheavals => upheavals.Repeat(400, upheavals.HandOver));
+        Compare(new() { AppendFsync = null, HasPassword = true }, Disturbance.Handovers, upheavals => upheavals.Repeat(400, upheavals.HandOver));
 
     [Fact]
-    public void Clients_notice_nothing_of_masters_that_hand_over_while_slots_move() => Compare(Shards, Disturbance.Planned, upheavals =>
+    public void Clients_notice_nothing_of_masters_that_hand_over_while_slots_move() => Compare(Shards, Disturbance.Handovers, upheavals =>
     {
         upheavals.Repeat(400, upheavals.HandOver);
         upheavals.Repeat(200, upheavals.MoveSlot);

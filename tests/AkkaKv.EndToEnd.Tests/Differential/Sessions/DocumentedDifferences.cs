@@ -39,12 +39,17 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     private int? _slot;
     private bool _hasSubscribed;
+    private bool _isResp3;
+    private bool _hasTracked;
     private bool _ignoresOwnBroadcasts;
 
     public bool IsInTransaction { get; private set; }
 
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
+
+    /// <summary>Whether it tracks keys and cannot be told to drop its cache, so that its connection ends with a master.</summary>
+    public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
@@ -93,6 +98,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         bool isAccepted = reply is { Value.IsError: false };
         _hasSubscribed |= request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         _ignoresOwnBroadcasts |= Has(request, "BCAST") && Has(request, "NOLOOP");
+        _isResp3 = isAccepted && request.Name is "HELLO" or "RESET" ? reply!.Value.Kind == RespKind.Map : _isResp3;
+        _hasTracked |= isAccepted && Has(request, "TRACKING");
+        EndsWithMaster |= _hasTracked && (!_isResp3 || Has(request, "REDIRECT"));
         HasWatched |= request.Name == "WATCH";
         if ((request.Name == "WATCH" ? isAccepted : IsInTransaction) && SlotsOf(request) is [var slot])
         {

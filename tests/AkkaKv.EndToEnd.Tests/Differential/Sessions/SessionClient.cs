@@ -73,7 +73,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         }
 
         string expected = _replies.TryPeek(out var next) ? $"{next.Reply} for {next.Request}" : "open";
-        return Difference("closed", "the end of the connection", expected, "closed") with { IsDocumented = options.Disturbance == Disturbance.Crashes };
+        bool isDocumented = options.Disturbance == Disturbance.Crashes || (options.Disturbance == Disturbance.Handovers && Rules.EndsWithMaster);
+        return Difference("closed", "the end of the connection", expected, "closed") with { IsDocumented = isDocumented };
     }
 
     public void Dispose()

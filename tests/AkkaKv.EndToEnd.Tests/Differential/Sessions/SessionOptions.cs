@@ -5,8 +5,11 @@ internal enum Disturbance
 {
     None,
 
-    /// <summary>Slots move, and masters give their role away.</summary>
-    Planned,
+    /// <summary>Slots move.</summary>
+    Moves,
+
+    /// <summary>Masters also give their role away.</summary>
+    Handovers,
 
     /// <summary>Masters are killed.</summary>
     Crashes,
