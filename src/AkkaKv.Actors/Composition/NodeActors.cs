@@ -56,6 +56,9 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
     /// <inheritdoc/>
     public bool HasLease => _cluster is { HasLease: true };
 
+    /// <inheritdoc/>
+    public TimeSpan? DrainTimeout => Router.IsNobody() ? null : _settings.Router.DrainTimeout;
+
     private ActorSystem Local => _system ?? throw new InvalidOperationException("The node has not been started.");
 
     private ActorRequests Requests => new(Local, context.Queue);
@@ -121,6 +124,9 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
 
     /// <inheritdoc/>
     public void Save(PrepareStop how, Action<StopAnswer> answered) => Requests.Send(Keyspace, how, answered);
+
+    /// <inheritdoc/>
+    public void Drain(Action drained) => Requests.Send<object>(Router, DrainRouter.Instance, _ => drained());
 
     /// <inheritdoc/>
     public void Terminate(Action terminated)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
@@ -10,9 +11,13 @@ public sealed class NodeQueries(RunningNode node)
     private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>What the node is doing now.</summary>
-    public Task<NodeReport> InspectAsync() => node.Actors is { AreStarted: true } actors
-        ? new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync()
-        : Task.FromResult(new NodeReport { Silent = node.Settings.Roles });
+    public async Task<NodeReport> InspectAsync()
+    {
+        if (node.Actors is not { AreStarted: true } actors)
+            return new NodeReport { Silent = node.Settings.Roles };
+        var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
+        return report with { IsStopping = node.State > NodeState.Serving };
+    }
 
     /// <summary>What the sentinels of its cluster see: a JSON object from each one that answers in time.</summary>
     public async Task<IReadOnlyList<string>> AskSentinelsAsync()

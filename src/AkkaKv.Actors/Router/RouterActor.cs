@@ -1,3 +1,4 @@
+using Akka;
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
@@ -37,6 +38,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         Receive<Ticker>(OnTick);
         Receive<TicksWanted>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<Listen>(_ => OnListen());
+        Receive<DrainRouter>(_ => OnDrain(Sender));
         Receive<DescribeRouter>(_ => Sender.Tell(_router.Describe()));
     }
 
@@ -71,9 +73,17 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         }
     }
 
+    private void OnDrain(IActorRef asker) => _router.Drain(() => asker.Tell(Done.Instance, ActorRefs.NoSender));
+
     private void OnTick(Ticker ticker)
     {
         if (!ticker.Tick())
             Timers.Cancel(ticker);
     }
+}
+
+/// <summary>Has a router finish with its clients. The answer is <see cref="Done"/>.</summary>
+internal sealed class DrainRouter
+{
+    public static readonly DrainRouter Instance = new();
 }

@@ -15,6 +15,9 @@ internal interface INodeParts
     /// <summary>Whether the node needs a lease to be master, which it can hand over.</summary>
     bool HasLease { get; }
 
+    /// <summary>How long the router may take to <see cref="Drain"/>; null if the node has none.</summary>
+    TimeSpan? DrainTimeout { get; }
+
     /// <summary>Starts the actors and opens their ports. It may throw instead of calling <paramref name="failed"/>.</summary>
     void Start(Action listening, Action<Exception> failed);
 
@@ -35,6 +38,9 @@ internal interface INodeParts
 
     /// <summary>Has the keyspace save its data and stop serving.</summary>
     void Save(PrepareStop how, Action<StopAnswer> answered);
+
+    /// <summary>Has the router close its ports, and each client's connection when its requests are answered.</summary>
+    void Drain(Action drained);
 
     /// <summary>Leaves the cluster and ends all actors.</summary>
     void Terminate(Action terminated);

@@ -23,7 +23,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     /// <summary>Safe from any thread.</summary>
     public NodeState State => _state;
 
-    private bool IsStopping => _state >= NodeState.FinalHandover;
+    private bool IsStopping => _state >= NodeState.Draining;
 
     /// <summary>Starts the node, unless it has been stopped already.</summary>
     public void Start()
@@ -49,14 +49,16 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     {
         if (IsStopping)
             return;
-        if (!parts.HasData)
+        if (_state < NodeState.Serving || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
         {
-            Terminate();
+            StopData();
             return;
         }
 
-        Enter(NodeState.FinalHandover);
-        HandOver(SaveFinally);
+        // A drain cannot be taken back, so it does not begin while a signal may still be refused.
+        Enter(NodeState.Draining);
+        Wait(timeout, StopData);
+        parts.Drain(InThisStep(StopData));
     }
 
     /// <summary>Stops the node because it has another shard, or none.</summary>
@@ -159,6 +161,18 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
             Enter(NodeState.Serving);
             listener.OnStopRefused(unsaved);
         });
+    }
+
+    private void StopData()
+    {
+        if (!parts.HasData)
+        {
+            Terminate();
+            return;
+        }
+
+        Enter(NodeState.FinalHandover);
+        HandOver(SaveFinally);
     }
 
     private void SaveFinally()

@@ -9,9 +9,9 @@ namespace AkkaKv.Node.LifeCycle;
 ///                                   └──────── data would be lost ────┤
 ///                                                                    │ saved
 ///   stop or failed start, in any state above                         ↓
-///   └──────────────────────────────────────────────────────→ FinalHandover → FinalSave → Terminating → Stopped
+///   └───────────────────────────────────────────────────────────→ Draining → FinalHandover → FinalSave → Terminating → Stopped
 /// </code>
-/// A defect leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="Rejoining"/>.
+/// A node passes over the states that concern a role which it does not have. A defect leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="Rejoining"/>.
 /// </remarks>
 public enum NodeState
 {
@@ -36,7 +36,10 @@ public enum NodeState
     /// <summary>After a signal, the data are saved. If that fails the node keeps serving.</summary>
     Saving,
 
-    /// <summary>The node will stop in any case. A master that still has a successor lets it take over.</summary>
+    /// <summary>The node will stop in any case. Its router answers what its clients have asked, and closes their connections.</summary>
+    Draining,
+
+    /// <summary>A master that still has a successor lets it take over.</summary>
     FinalHandover,
 
     /// <summary>The data are saved while everything else still runs, so that replicas receive the end of the stream.</summary>
@@ -61,6 +64,7 @@ internal static class NodeTransitions
         NodeState.Leaving => from is NodeState.Serving,
         NodeState.HandingOver => from is NodeState.Leaving,
         NodeState.Saving => from is NodeState.HandingOver,
+        NodeState.Draining => from is >= NodeState.Serving and < NodeState.Draining,
         NodeState.FinalHandover => from < NodeState.FinalHandover,
         NodeState.FinalSave => from is NodeState.FinalHandover,
         NodeState.Terminating => from < NodeState.Terminating,

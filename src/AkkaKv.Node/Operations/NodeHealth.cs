@@ -10,8 +10,8 @@ public static class NodeHealth
     {
         if (report.Silent != RoleSet.None)
             return "does not answer: it starts, or a script holds it up";
-        if (report.Router?.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown })
-            return $"no sentinel has said where the master {unknown} is";
+        if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
+            return reason;
         if (report.Data is not { } data)
             return null;
         var info = new InfoLines(data.Info);
@@ -21,4 +21,11 @@ public static class NodeHealth
             : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"
             : null;
     }
+
+    /// <summary>Why a router is not ready, or null. One shard that is down is no reason: it would take all routers out of service at once, and the other shards with them.</summary>
+    public static string? RouterProblem(RouterReport router, bool isStopping) =>
+        isStopping ? "is stopping"
+        : router.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown } ? $"no sentinel has said where the master {unknown} is"
+        : !router.IsReady ? "has no connection to a master"
+        : null;
 }

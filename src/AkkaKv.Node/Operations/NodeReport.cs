@@ -11,6 +11,9 @@ public sealed record NodeReport
     /// <summary>Roles of this node that did not answer in time: it has only begun to start, or a script holds up everybody.</summary>
     public RoleSet Silent { get; init; }
 
+    /// <summary>Whether the node has been told to stop.</summary>
+    public bool IsStopping { get; init; }
+
     /// <summary>The role data; null if the node does not have it, or it is silent.</summary>
     public DataNodeReport? Data { get; init; }
 

@@ -111,6 +111,7 @@ internal sealed class LocalPlan
                     host = "{{Host}}"
                     {{Port(options.BasePort, options.Tls, "tls-links = on")}}
                     master-name = "{{MasterName}}"
+                    drain-timeout = 2s
                     sentinels = {{HoconText.List(sentinelPorts.Select(port => $"{Host}:{port}"))}}
                   }
                 """),

@@ -1,5 +1,4 @@
 using AkkaKv.Node.Operations;
-using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
@@ -32,7 +31,7 @@ internal static class NodeMetrics
             Write(sentinel, info, text);
         }
         if (report.Router is { } router)
-            Write(router, text);
+            RouterMetrics.Write(router, report.IsStopping, text);
         return text.ToString();
     }
 
@@ -64,15 +63,5 @@ internal static class NodeMetrics
         text.Gauge("redis_sentinel_master_setting_down_after_milliseconds", "The setting down-after", master.DownAfterMs, labels);
         text.Gauge("redis_sentinel_master_setting_failover_timeout", "The setting failover-timeout", master.FailoverTimeoutMs, labels);
         text.Gauge("redis_sentinel_master_setting_parallel_syncs", "The setting parallel-syncs", master.ParallelSyncs, labels);
-    }
-
-    private static void Write(RouterReport router, PrometheusText text)
-    {
-        foreach ((string name, HostPort? master) in router.Masters)
-            text.Gauge("akkakv_router_master_known", "Whether the router knows where to forward", master is null ? 0 : 1, ("master_name", name));
-        text.Gauge("akkakv_router_connected_clients", "The router's clients", router.Clients);
-        text.Gauge("akkakv_router_max_clients", "The most clients that it takes", router.MaxClients);
-        text.Counter("akkakv_router_received_bytes_total", "Bytes from clients and masters", router.BytesReceived);
-        text.Counter("akkakv_router_sent_bytes_total", "Bytes to clients and masters", router.BytesSent);
     }
 }

@@ -30,6 +30,26 @@ internal sealed class PrometheusText
         Add(samples, name + "_count", count, [label]);
     }
 
+    /// <summary>How something is distributed over buckets.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="help">What it is.</param>
+    /// <param name="counts">How many values fell into each bucket, not cumulative.</param>
+    /// <param name="boundOf">The upper bound of a bucket. The last one has none.</param>
+    /// <param name="sum">The sum of all values.</param>
+    public void Histogram(string name, string help, IReadOnlyList<long> counts, Func<int, double> boundOf, double sum)
+    {
+        StringBuilder samples = Family(name, "histogram", help);
+        long total = 0;
+        for (int bucket = 0; bucket < counts.Count; bucket++)
+        {
+            total += counts[bucket];
+            string bound = bucket == counts.Count - 1 ? "+Inf" : boundOf(bucket).ToString("0.#########", CultureInfo.InvariantCulture);
+            Add(samples, name + "_bucket", total, [("le", bound)]);
+        }
+        Add(samples, name + "_sum", sum, []);
+        Add(samples, name + "_count", total, []);
+    }
+
     /// <inheritdoc/>
     public override string ToString()
     {

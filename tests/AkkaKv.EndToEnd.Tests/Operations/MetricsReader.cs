@@ -17,7 +17,7 @@ internal static class MetricsReader
             if (line.StartsWith("# TYPE ", StringComparison.Ordinal))
             {
                 family = line.Split(' ')[2];
-                Assert.Contains(line.Split(' ')[3], new[] { "gauge", "counter", "summary" });
+                Assert.Contains(line.Split(' ')[3], new[] { "gauge", "counter", "summary", "histogram" });
                 Assert.True(declared.Add(family), $"{family} is declared twice");
                 continue;
             }

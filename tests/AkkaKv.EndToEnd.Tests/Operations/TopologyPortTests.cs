@@ -53,11 +53,70 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_router_is_ready_when_it_knows_the_master()
+    public async Task A_router_is_ready_when_it_reaches_the_master()
     {
-        Assert.Equal("ready\n", await GetAsync(shared.Cluster.RouterPort, "/health/ready"));
+        await AwaitHealthAsync(shared.Cluster.RouterPort, "ready");
         Assert.Equal(1, MetricsReader.Read(await GetAsync(shared.Cluster.RouterPort, "/metrics"))["akkakv_router_master_known{master_name=\"mymaster\"}"]);
     }
+
+    [Fact]
+    public async Task A_router_counts_its_errors_by_kind_and_the_latencies_of_its_requests()
+    {
+        const string Refused = "akkakv_router_errors_total{kind=\"refused\"}", Duration = "akkakv_router_request_duration_seconds";
+        int router = shared.Cluster.RouterPort;
+        Dictionary<string, double> before = MetricsReader.Read(await GetAsync(router, "/metrics"));
+        Assert.True((await RespConnection.OnceAsync(router, "CLIENT", "ROUTED", "7")).IsError);
+        Assert.Equal("OK", (await RespConnection.OnceAsync(router, "SET", "measured", "1")).Text);
+
+        Dictionary<string, double> metrics = MetricsReader.Read(await GetAsync(router, "/metrics"));
+        Assert.Equal(before[Refused] + 1, metrics[Refused]);
+        Assert.Equal(0, metrics["akkakv_router_errors_total{kind=\"cross_slot\"}"]);
+        Assert.True(metrics[$"{Duration}_count"] > before[$"{Duration}_count"]);
+        Assert.True(metrics[$"{Duration}_sum"] > before[$"{Duration}_sum"]);
+        Assert.Equal(metrics[$"{Duration}_count"], metrics[$"{Duration}_bucket{{le=\"+Inf\"}}"]);
+        Assert.InRange(metrics[$"{Duration}_bucket{{le=\"8.589934592\"}}"], metrics[$"{Duration}_bucket{{le=\"0.000032768\"}}"] + 1, metrics[$"{Duration}_count"]);
+    }
+
+    [Fact]
+    public async Task A_router_that_gets_SIGTERM_is_unready_while_it_finishes_a_transaction()
+    {
+        using var directory = new TestDirectory();
+        int port = FreePorts.Block(HttpOffset + 1);
+        using TestProcess router = StartRouter(port, shared.Cluster.SentinelPorts[0], directory);
+        await AwaitHealthAsync(port, "ready");
+        using RespConnection client = await RespConnection.OpenAsync(port);
+        await client.CallAsync("MULTI");
+
+        router.Signal("TERM");
+        await AwaitHealthAsync(port, "not ready: second is stopping");
+        Assert.Equal(0, MetricsReader.Read(await GetAsync(port, "/metrics"))["akkakv_router_ready"]);
+        Assert.Equal("QUEUED", (await client.CallAsync("SET", "drained", "1")).Text);
+        Assert.Equal("OK", (await client.CallAsync("EXEC"))[0].Text);
+        Assert.Equal(0, await router.EndAsync());
+    }
+
+    private static TestProcess StartRouter(int port, int sentinelPort, TestDirectory directory)
+    {
+        string[] settings =
+        [
+            "name=second", "roles=gateway", $"data-dir={directory.FullName}", $"http.port={port + HttpOffset}",
+            $"router.port={port}", $"router.sentinels=127.0.0.1:{sentinelPort}", "router.drain-timeout=5m",
+        ];
+        return TestProcess.AkkaKv(["node", .. settings.SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
+    }
+
+    private Task AwaitHealthAsync(int port, string expected) => Eventually.TrueAsync($"'{expected}' from the router", async () =>
+    {
+        try
+        {
+            using HttpResponseMessage response = await _http.GetAsync($"http://127.0.0.1:{port + HttpOffset}/health/ready");
+            return await response.Content.ReadAsStringAsync() == expected + "\n" && response.IsSuccessStatusCode == (expected == "ready");
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    });
 
     private static bool Happened(JsonElement view, string name) => view.GetProperty("events").EnumerateArray().Any(happened => happened.GetProperty("name").GetString() == name);
 

@@ -156,6 +156,44 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
+    public void A_router_ends_when_it_has_drained()
+    {
+        (_parts.HasData, _parts.DrainTimeout) = (false, TimeSpan.FromSeconds(10));
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _life.Stop();
+        Assert.Equal(NodeState.Draining, _life.State);
+        _parts.Answer("drain");
+        _parts.Answer("terminate");
+        Assert.Equal(["drain", "terminate"], _parts.Calls);
+        Assert.Equal(0, _workers.TimerCount);
+    }
+
+    [Fact]
+    public void A_router_that_does_not_answer_does_not_keep_the_data_from_being_saved()
+    {
+        _parts.DrainTimeout = TimeSpan.FromSeconds(10);
+        Serve();
+        _life.Stop();
+        _workers.Advance(TimeSpan.FromSeconds(10));
+        _parts.Answer("drain");
+        Finish();
+        Assert.Equal(["drain", "final save", "terminate"], _parts.Calls);
+    }
+
+    [Fact]
+    public void The_router_of_a_node_that_refuses_a_signal_keeps_its_clients()
+    {
+        _parts.DrainTimeout = TimeSpan.FromSeconds(10);
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("save", "the disk is full");
+        Assert.Equal(NodeState.Serving, _life.State);
+        Assert.DoesNotContain("drain", _parts.Calls);
+    }
+
+    [Fact]
     public void An_illegal_transition_throws()
     {
         Serve();

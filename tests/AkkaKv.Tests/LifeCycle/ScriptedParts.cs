@@ -23,6 +23,8 @@ internal sealed class ScriptedParts : INodeParts, IClusterParts, INodeListener, 
 
     public bool HasLease { get; set; }
 
+    public TimeSpan? DrainTimeout { get; set; }
+
     /// <summary>Answers the oldest unanswered call of this name.</summary>
     public void Answer(string name, object? value = null)
     {
@@ -46,6 +48,8 @@ internal sealed class ScriptedParts : INodeParts, IClusterParts, INodeListener, 
     public void HandOver(Action done) => Open("hand over", _ => done());
 
     public void Save(PrepareStop how, Action<StopAnswer> answered) => Open(how.IsForGood ? "final save" : "save", unsaved => answered(new StopAnswer((string?)unsaved)));
+
+    public void Drain(Action drained) => Open("drain", _ => drained());
 
     public void Terminate(Action terminated) => Open("terminate", _ => terminated());
 

@@ -1,0 +1,21 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Tests.LifeCycle;
+
+/// <summary>When a load balancer may send a router clients.</summary>
+public sealed class RouterHealthTests
+{
+    private static readonly RouterReport Serving = new("mymaster", new HostPort("10.0.0.11", 6379), ConfigEpoch: 0, Clients: 0, MaxClients: 10, BytesReceived: 0, BytesSent: 0) { IsReady = true };
+
+    [Fact]
+    public void A_router_that_reaches_a_master_is_ready() => Assert.Null(NodeHealth.Problem(new NodeReport { Router = Serving }));
+
+    [Fact]
+    public void A_router_that_only_knows_where_the_master_is_is_not_ready() =>
+        Assert.Equal("has no connection to a master", NodeHealth.Problem(new NodeReport { Router = Serving with { IsReady = false } }));
+
+    [Fact]
+    public void A_router_is_not_ready_from_the_signal_on_though_its_data_node_may_take_long_to_leave() =>
+        Assert.Equal("is stopping", NodeHealth.Problem(new NodeReport { Router = Serving, IsStopping = true }));
+}
