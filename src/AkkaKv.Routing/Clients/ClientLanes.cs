@@ -82,11 +82,11 @@ internal sealed class ClientLanes(RoutedClient client)
     }
 
     /// <summary>Closes all own connections but one.</summary>
-    public void Disconnect(Lane? except = null)
+    public void Disconnect(OwnConnection? except = null)
     {
         foreach (var lane in _lanes)
         {
-            if (lane != except)
+            if (except is null || lane.Own != except)
                 lane.Disconnect();
         }
     }

@@ -31,6 +31,9 @@ internal sealed class ClientState
 
     public long LoggedInAtMs { get; private set; }
 
+    /// <summary>How many requests may have changed the user.</summary>
+    public int LoginCount { get; set; }
+
     /// <summary>Whether the client must log in before anything else.</summary>
     public bool MustLogIn => IsUserKnown && User is null;
 

@@ -48,13 +48,13 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     private RouterLoop Loop => shard.Loop;
 
-    /// <summary>Whether the client's requests in flight keep the next one from being sent. Their replies end that.</summary>
-    public bool MustDrain(bool mayShare, bool writes) => InFlight > 0 && Current switch
+    /// <summary>Whether requests in flight, the client's or those that repeat its state, keep the next one from being sent. Their replies end that.</summary>
+    public bool MustDrain(bool mayShare, bool writes) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
         SharedConnection shared => !mayShare || (writes && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared,
         _ => false,
-    };
+    });
 
     /// <summary>The connection for the next request, unless <see cref="MustDrain"/>; null if there is none yet.</summary>
     public MasterConnection? FindConnection(bool mayShare, bool writes)

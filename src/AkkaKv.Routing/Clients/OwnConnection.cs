@@ -15,6 +15,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     private HashSet<RouterScript>? _scripts;
     private (Request Request, int Generation)? _lastAnswered;
     private bool _isHome;
+    private int _requiredCount;
 
     public Lane Lane => lane;
 
@@ -35,6 +36,9 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     }
 
     public bool IsPaused { get; private set; }
+
+    /// <summary>Whether the master has yet to accept a change of the state. A request behind it would run even if it is refused.</summary>
+    public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
 
@@ -76,11 +80,17 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     }
 
     /// <summary>Asks who the client is now.</summary>
-    public void AskForUser(Action then) => Require(Words.Routed("WHOAMI"), frames: 1, reply =>
+    public void AskForUser(Action then)
     {
-        Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply.Bytes), Loop.NowMs);
-        then();
-    });
+        var logins = Client.State.LoginCount;
+        Require(Words.Routed("WHOAMI"), frames: 1, reply =>
+        {
+            // A slow master may name the user of before a login that another has accepted since.
+            if (logins == Client.State.LoginCount)
+                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply.Bytes), Loop.NowMs);
+            then();
+        });
+    }
 
     public void RepeatLogin()
     {
@@ -171,17 +181,22 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     }
 
     /// <summary>Without this part of its state the client's requests would run with other rights, or in another database.</summary>
-    private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null) => Ask(request.View, frames: frames, onReply: reply =>
+    private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
     {
-        Client.Schedule();
-        if (!reply.IsError)
+        _requiredCount++;
+        Ask(request.View, frames: frames, onReply: reply =>
         {
-            then?.Invoke(reply);
-            return;
-        }
+            _requiredCount--;
+            Client.Schedule();
+            if (!reply.IsError)
+            {
+                then?.Invoke(reply);
+                return;
+            }
 
-        if (!RouterErrors.IsTransient(reply.Text))
-            Client.Dismiss(RouterErrorKind.StateLost);
-        Close();
-    });
+            if (!RouterErrors.IsTransient(reply.Text))
+                Client.Dismiss(RouterErrorKind.StateLost);
+            Close();
+        });
+    }
 }

@@ -30,6 +30,7 @@ internal static class BlockingRequests
             BlockingTime.WriteRest(connection.Output, arguments, untilMs - nowMs);
         else
             RequestWriter.Write(connection.Output, arguments);
+        details.SentAtMs = nowMs;
         details.WaitsUntilMs ??= BlockingTime.EndOf(arguments, nowMs);
     }
 

@@ -40,7 +40,10 @@ internal sealed class ClientScripts(RoutedClient client)
         var reply = request.Reply.Span;
         if (request.Command.Action == RouterAction.FlushScripts && !RouterErrors.IsError(reply))
             Scripts.Clear();
-        if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || (request.IsQueued && request.Lane is null))
+
+        // Without a lane the reply is the router's own, or merged. The router refuses before any master has checked the user's rights.
+        var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
+        if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
             return;
         var isLoaded = request.Command.Row!.Parent is not null;
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);

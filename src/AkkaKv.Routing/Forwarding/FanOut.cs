@@ -76,15 +76,13 @@ internal sealed class FanOut(RoutedClient client)
             RouteTo.LiveShards => shard is { IsInUse: true, IsUp: true },
             RouteTo.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
             _ => shard.IsInUse,
-        }).Select(client.Lanes.Of).ToList();
+        }).Select(client.Lanes.Of).DefaultIfEmpty(client.Lanes.Home!).ToList();
         foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.Lane!)).ToArray())
         {
             parts.Remove(part);
             client.Queue.ReleasePart(part);
         }
 
-        if (parts.Count == 0 && wanted.Count == 0)
-            wanted.Add(client.Lanes.Home!);
         if (!parts.TrueForAll(IsUnsent))
             return;
 

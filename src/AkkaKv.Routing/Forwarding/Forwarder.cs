@@ -27,6 +27,9 @@ internal sealed class Forwarder
     private Request? _barrier;
     private OwnConnection? _checking;
     private long _sentByVersion;
+
+    /// <summary>Whether a write with keys may be in flight.</summary>
+    private bool _hasSentKeys;
     private long _pausedUntilMs = long.MinValue;
     private long _unblockAtMs = long.MinValue;
 
@@ -140,9 +143,11 @@ internal sealed class Forwarder
         var runsAlone = RunsAlone(request);
         if (runsAlone && Lanes.InFlight > 0)
             return false;
+        _hasSentKeys &= Lanes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
         if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request)))
             _barrier = request;
+        _hasSentKeys |= isSent && request is { Slot: not Request.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
     }
 
@@ -215,7 +220,8 @@ internal sealed class Forwarder
 
     private bool MustFollowOtherShards(Request request, Lane lane) => request.Command.Action switch
     {
-        RouterAction.Publish => Lanes.InFlight > lane.InFlight,
+        // While slots move, an earlier write may be refused here and go to another shard.
+        RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
         RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
         _ => false,
     };
@@ -275,6 +281,13 @@ internal sealed class Forwarder
         if (request.Details?.Parts is { Count: > 0 } parts)
         {
             parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));
+            return;
+        }
+
+        // After an error the client would go on as if outside the transaction, while its commands were only queued.
+        if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
+        {
+            _client.Replies.Answer(request, "+OK\r\n"u8);
             return;
         }
 

@@ -17,6 +17,9 @@ internal sealed class Recovery(RoutedClient client)
     /// <summary>A read that keeps losing its connection may be what ends the masters.</summary>
     private const int TimesLostMax = 3;
 
+    /// <summary>A blocking request that was refused only after this long had been accepted, so its earlier refusals do not count.</summary>
+    private const long AcceptedAfterMs = 500;
+
     private readonly Dictionary<Lane, LaneHistory> _lanes = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
@@ -109,6 +112,8 @@ internal sealed class Recovery(RoutedClient client)
     private void DecideRefused(Request request, bool isOvertaken)
     {
         var (limits, details, isMoved) = (client.Loop.Limits, request.EnsureDetails(), IsMoved(request));
+        if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs)
+            details.FirstRefusedAtMs = null;
         details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
         // A renamed command has keys that the router cannot find.

@@ -44,7 +44,12 @@ internal sealed class StateSync(RoutedClient client)
         }
 
         client.Forwarder.Transactions.MayPipeline &= !mayLogIn;
+        client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
+
+        // The user that another master has named is out of date, and this one does not name the new user.
+        if (mayLogIn && !origin.IsTrusted)
+            client.State.ForgetUser();
         if (mayLogIn && origin.IsTrusted)
             (_asked = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
         else
@@ -95,7 +100,7 @@ internal sealed class StateSync(RoutedClient client)
         }
 
         if (command.Action == RouterAction.Reset)
-            client.Lanes.Disconnect(except: origin.Lane);
+            client.Lanes.Disconnect(except: origin);
     }
 
     private void Repeat(OwnConnection origin, List<(OwnedArguments Request, int Frames)> changes, bool withLogin)

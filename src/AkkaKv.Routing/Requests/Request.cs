@@ -128,6 +128,9 @@ internal sealed class RequestDetails
 
     public long? FirstRefusedAtMs { get; set; }
 
+    /// <summary>When a request that waits was last sent.</summary>
+    public long? SentAtMs { get; set; }
+
     public int TimesLost { get; set; }
 
     /// <summary>When the wait ends that it asks for; null until it is sent.</summary>

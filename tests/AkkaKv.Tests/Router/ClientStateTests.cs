@@ -1,0 +1,87 @@
+using AkkaKv.Tests.Router.Harness;
+
+namespace AkkaKv.Tests.Router;
+
+/// <summary>What a client has set on its connection holds at every shard and every later master, or the connection ends.</summary>
+public sealed class ClientStateTests() : RouterTest(shards: 3)
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Name_database_and_id_outlive_a_master(bool isTrusted)
+    {
+        World = new RouterWorld(shards: 3, isTrusted);
+        Assert.Equal("OK|OK|-ERR", Client.Ask("CLIENT SETNAME worker|SELECT 3|SELECT 99"));
+        var id = Client.Ask("CLIENT ID");
+        World.Fail();
+
+        Assert.Equal($"worker|{id}|OK|OK|0", Client.Ask("CLIENT GETNAME|CLIENT ID|MSET a 1 b 2|SELECT 0|DBSIZE"));
+    }
+
+    [Fact]
+    public void A_HELLO_that_only_asks_takes_no_protocol_version_back()
+    {
+        Client.Ask("HELLO 3|HELLO");
+        World.Fail();
+        Client.Send("GET b");
+
+        Assert.Equal("_\r\n"u8.ToArray(), Client.Socket.FromRouter);
+    }
+
+    [Fact]
+    public void A_cache_is_dropped_when_a_master_changes_and_tracking_goes_on()
+    {
+        Client.Ask("HELLO 3|CLIENT TRACKING ON|GET a");
+        World.Fail(2);
+        Assert.Equal("[invalidate nil]", Client.Read());
+
+        Client.Ask("GET a");
+        World[2].Ask("SET a 1");
+        Assert.Equal("[invalidate [a]]", Client.Read());
+    }
+
+    [Fact]
+    public void A_subscriber_that_the_same_master_has_dropped_is_disconnected()
+    {
+        Client.Ask("SUBSCRIBE news");
+        World[1].DropConnections();
+        World.Pass(100);
+
+        Assert.True(Client.IsClosed);
+    }
+
+    [Fact]
+    public void Scripts_outlive_a_master()
+    {
+        var digest = Client.Ask("SCRIPT LOAD 'return 7'");
+        World.Fail();
+
+        Assert.Equal("7", Client.Ask($"EVALSHA {digest} 1 b"));
+    }
+
+    [Fact]
+    public void A_RESET_that_a_replaced_master_answers_holds_at_its_successor()
+    {
+        World = new RouterWorld();
+        var former = World.Master;
+        Client.Ask("SELECT 3");
+        SendUnanswered("RESET");
+        World.Replace();
+        former.HoldsReplies = false;
+
+        Assert.Equal("RESET|1", Client.Ask("EVAL \"return redis.call('INCR', 'k')\" 0"));
+        Assert.Equal("1", World.Master.Ask("GET k"));
+    }
+
+    [Fact]
+    public void A_SELECT_that_found_no_master_ends_the_connection()
+    {
+        World = new RouterWorld();
+        World.Master.Kill();
+        Client.Send("SELECT 3");
+        World.Pass(4_000);
+        Client.Send("SET k 1");
+
+        Assert.Equal(("-TRYAGAIN", true), (Client.ReadAfter(2_000), Client.IsClosed));
+    }
+}

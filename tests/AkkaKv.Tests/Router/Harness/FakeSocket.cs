@@ -1,0 +1,70 @@
+using AkkaKv.Protocol;
+using AkkaKv.Routing;
+
+namespace AkkaKv.Tests.Router.Harness;
+
+/// <summary>A connection of the router whose other end is a test's client or master. Bytes move only in <see cref="Deliver"/>.</summary>
+internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
+{
+    private bool _isPaused;
+    private bool _hasNews;
+    private bool _isEndReported;
+
+    /// <summary>What the router has sent, until the peer takes it.</summary>
+    public List<byte> FromRouter { get; } = [];
+
+    /// <summary>What the peer has sent and the router has not consumed.</summary>
+    public List<byte> ToRouter { get; } = [];
+
+    public bool IsClosedByRouter { get; private set; }
+
+    /// <summary>The peer sends no more.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>The peer does not read, so what the router sends counts as unsent.</summary>
+    public bool IsStalled { get; set; }
+
+    public long UnsentBytes => IsStalled ? FromRouter.Count : 0;
+
+    public void Send(OutputBuffer bytes)
+    {
+        FromRouter.AddRange(bytes.ToArray());
+        bytes.Clear();
+    }
+
+    public void ResumeInput() => (_isPaused, _hasNews) = (false, true);
+
+    public void SendAndClose(OutputBuffer bytes)
+    {
+        Send(bytes);
+        Close();
+    }
+
+    public void Close() => IsClosedByRouter = true;
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        ToRouter.AddRange(bytes);
+        _hasNews |= !bytes.IsEmpty;
+    }
+
+    /// <summary>Gives the router its next event; false if there is none.</summary>
+    public bool Deliver()
+    {
+        if (IsClosedByRouter || _isPaused || _isEndReported || !(_hasNews || HasEnded))
+            return false;
+        if (_hasNews)
+        {
+            _hasNews = false;
+            ToRouter.RemoveRange(0, endpoint.OnInput([.. ToRouter], 0, ToRouter.Count));
+            _isPaused = !endpoint.WantsInput;
+        }
+        else
+        {
+            _isEndReported = true;
+            endpoint.OnEndOfInput();
+        }
+
+        return true;
+    }
+}

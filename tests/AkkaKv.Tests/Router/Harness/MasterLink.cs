@@ -1,0 +1,78 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Tests.Router.Harness;
+
+/// <summary>A master's end of one of the router's connections.</summary>
+internal sealed class MasterLink : ISessionHost
+{
+    private readonly TestMaster _master;
+    private readonly FakeSocket _socket;
+    private readonly ClientSession _session;
+    private readonly Queue<OwnedArguments> _requests = new();
+    private bool _isClosing;
+
+    public MasterLink(TestMaster master, FakeSocket socket)
+    {
+        (_master, _socket) = (master, socket);
+        _session = master.Node.Engine.Connect(this, "10.0.0.9:50000", $"{master.Address}", master.Node.NowMs);
+    }
+
+    public bool HasEnded => _socket.HasEnded;
+
+    public ConnectionBuffers Buffers => default;
+
+    public void OutputReady()
+    {
+        // Each call of Work looks at the output.
+    }
+
+    public void Close(string reason) => _isClosing = true;
+
+    public bool Work()
+    {
+        if (_master.IsFrozen)
+            return false;
+        var hasWorked = Execute();
+        if (!_master.HoldsReplies && !_session.Output.IsEmpty)
+        {
+            _socket.Write(_session.Output.ToArray());
+            _session.Output.Clear();
+            hasWorked = true;
+        }
+
+        if (!_isClosing && !_socket.IsClosedByRouter)
+            return hasWorked;
+        Drop(afterBytes: 0);
+        return true;
+    }
+
+    public void Drop(int afterBytes)
+    {
+        var held = _session.Output.ToArray();
+        _socket.Write(held.AsSpan(0, Math.Min(afterBytes, held.Length)));
+        _socket.HasEnded = true;
+        _master.Node.Engine.Disconnect(_session);
+    }
+
+    private bool Execute()
+    {
+        var batch = new RequestBatch();
+        Assert.NotEqual(ParseStatus.Error, new RequestParser().Parse([.. _socket.FromRouter], 0, _socket.FromRouter.Count, batch, out var consumed));
+        _socket.FromRouter.RemoveRange(0, consumed);
+        for (var i = 0; i < batch.Count; i++)
+            _requests.Enqueue(new OwnedArguments(batch[i]));
+
+        var waiting = _requests.Count;
+        while (!_isClosing && _session.Blocked is null && _requests.TryDequeue(out var request))
+        {
+            _master.OnRequest(string.Join(' ', Enumerable.Range(0, request.View.Count).Select(i => Encoding.Latin1.GetString(request.View[i]))));
+            _isClosing |= _master.Node.Engine.Execute(_session, request.View, _master.Node.NowMs) == ExecutionResult.Close;
+        }
+
+        return _requests.Count < waiting;
+    }
+}

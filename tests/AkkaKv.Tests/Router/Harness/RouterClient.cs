@@ -1,0 +1,46 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Tests.Router.Harness;
+
+/// <summary>A client of the router. Requests are inline commands and replies are <see cref="ShortReply"/>s, both separated by <c>|</c>.</summary>
+internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
+{
+    public FakeSocket Socket => socket;
+
+    public bool IsClosed => socket.IsClosedByRouter;
+
+    /// <summary>Sends a pipeline, and lets router and masters work until they rest.</summary>
+    public void Send(string pipeline)
+    {
+        socket.Write(Encoding.Latin1.GetBytes(pipeline.Replace("|", "\r\n", StringComparison.Ordinal) + "\r\n"));
+        world.Settle();
+    }
+
+    /// <summary>The whole replies that have come since the last call.</summary>
+    public string Read()
+    {
+        world.Settle();
+        var (bytes, reader, replies) = (socket.FromRouter.ToArray(), new ReplyReader(), new List<string>());
+        for (var position = 0; reader.Read(bytes, ref position, out var reply) == ParseStatus.Ok;)
+        {
+            replies.Add(ShortReply.Of(reply));
+            socket.FromRouter.RemoveRange(0, socket.FromRouter.Count - (bytes.Length - position));
+        }
+
+        return string.Join('|', replies);
+    }
+
+    public string Ask(string pipeline)
+    {
+        Send(pipeline);
+        return Read();
+    }
+
+    /// <summary><see cref="Read"/>, after some time has passed.</summary>
+    public string ReadAfter(long milliseconds)
+    {
+        world.Pass(milliseconds);
+        return Read();
+    }
+}

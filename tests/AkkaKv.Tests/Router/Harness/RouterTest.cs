@@ -1,0 +1,38 @@
+namespace AkkaKv.Tests.Router.Harness;
+
+/// <summary>A test with a router and one client.</summary>
+/// <param name="shards">How many shards there are.</param>
+public abstract class RouterTest(int shards) : IDisposable
+{
+    /// <summary>Longer than a request waits for a master.</summary>
+    protected const long ParkedTooLongMs = 5_200;
+
+    private RouterWorld? _world;
+    private RouterClient? _client;
+
+    /// <summary>A test may set a world of its own before it uses this one.</summary>
+    private protected RouterWorld World
+    {
+        get => _world ??= new RouterWorld(shards);
+        set => _world = value;
+    }
+
+    private protected RouterClient Client => _client ??= World.Connect();
+
+    public void Dispose()
+    {
+        _world?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>The first shard's master executes the pipeline, and none of its replies arrives.</summary>
+    protected void SendUnanswered(string pipeline)
+    {
+        // Afterwards the shared connections are open, and a transaction does not wait for the reply to its MULTI.
+        Client.Ask("MULTI|EXEC");
+        Client.Ask("GET b");
+        Client.Ask("DEL b");
+        World.Master.HoldsReplies = true;
+        Client.Send(pipeline);
+    }
+}

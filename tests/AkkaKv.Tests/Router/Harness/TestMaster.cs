@@ -1,0 +1,85 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Slots;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Router.Harness;
+
+/// <summary>A real command engine behind the router, whose role and speed the test controls.</summary>
+internal sealed class TestMaster : IDisposable
+{
+    private readonly List<MasterLink> _links = [];
+    private readonly Dictionary<string, Action> _before = [];
+
+    public TestMaster(string shard, int number, bool hasSlots, bool trustsRouter)
+    {
+        (Shard, Epoch, Address) = (shard, number, new ShardNode("10.0.0.1", 7000 + number));
+        Node = new TestNode(new ServerSettings { ClusterSecret = trustsRouter ? RouterWorld.Secret : "" });
+        Node.Server.Facts = Node.Server.Facts with { RunId = $"run-{number}" };
+        Node.Engine.Cluster = hasSlots ? new ClusterState(shard, Address) : null;
+    }
+
+    public string Shard { get; }
+
+    public long Epoch { get; }
+
+    public ShardNode Address { get; }
+
+    public TestNode Node { get; }
+
+    /// <summary>The requests that it has read, without the router's own.</summary>
+    public List<string> Requests { get; } = [];
+
+    /// <summary>It reads no requests.</summary>
+    public bool IsFrozen { get; set; }
+
+    /// <summary>It executes requests, but its replies do not arrive.</summary>
+    public bool HoldsReplies { get; set; }
+
+    public bool IsDead { get; private set; }
+
+    /// <summary>Runs a command on a direct connection.</summary>
+    public string Ask(string line) => ShortReply.Of(Node.Do(line.Split(' ')));
+
+    /// <summary>Runs an action once, just before this request is executed.</summary>
+    public void Before(string request, Action action) => _before[request] = action;
+
+    public void Demote()
+    {
+        Node.Replication.IsReplica = true;
+        Node.Engine.Events.RoleChanged(Node.NowMs);
+    }
+
+    /// <summary>Ends all its connections, after the first bytes of the replies that each has held.</summary>
+    public void DropConnections(int afterBytes = 0)
+    {
+        _links.ForEach(link => link.Drop(afterBytes));
+        _links.Clear();
+    }
+
+    public void Kill(int afterBytes = 0)
+    {
+        IsDead = true;
+        DropConnections(afterBytes);
+    }
+
+    public void Accept(FakeSocket socket) => _links.Add(new MasterLink(this, socket));
+
+    public void OnRequest(string request)
+    {
+        if (!request.StartsWith("CLIENT ROUTED", StringComparison.Ordinal))
+            Requests.Add(request);
+        if (_before.Remove(request, out var action))
+            action();
+    }
+
+    /// <summary>Reads, executes and answers; false if there was nothing to do.</summary>
+    public bool Work()
+    {
+        var hasWorked = _links.Count(link => link.Work()) > 0;
+        _links.RemoveAll(link => link.HasEnded);
+        return hasWorked;
+    }
+
+    public void Dispose() => Node.Dispose();
+}

@@ -1,0 +1,161 @@
+using AkkaKv.Tests.Router.Harness;
+
+namespace AkkaKv.Tests.Router;
+
+/// <summary>What becomes of requests when their master dies or gives its role away.</summary>
+public sealed class LostMasterTests() : RouterTest(shards: 1)
+{
+    [Theory]
+    [InlineData(true, "INCR k")]
+    [InlineData(false, "INCR k")]
+    [InlineData(true, "PUBLISH news 1")]
+    [InlineData(true, "EVAL 'return 1' 0")]
+    public void A_write_that_was_not_answered_is_never_sent_again(bool isTrusted, string write)
+    {
+        World = new RouterWorld(isTrusted: isTrusted);
+        SendUnanswered(write);
+
+        Assert.Empty(World.Fail().Requests);
+        Assert.Equal("-UNKNOWNOUTCOME|PONG", Client.Ask("PING"));
+    }
+
+    [Fact]
+    public void A_read_that_was_not_answered_goes_to_the_next_master()
+    {
+        SendUnanswered("INCR k|GET k");
+
+        Assert.Equal(["GET k"], World.Fail().Requests);
+        Assert.Equal("-UNKNOWNOUTCOME|nil", Client.Read());
+    }
+
+    [Fact]
+    public void Requests_wait_for_the_next_master()
+    {
+        Client.Ask("PING");
+        World.Master.Kill();
+        World.Settle();
+        Client.Send("INCR k|INCR k");
+        Assert.Equal("", Client.ReadAfter(4_000));
+
+        World.Replace();
+        Assert.Equal("1|2", Client.Read());
+    }
+
+    [Fact]
+    public void A_request_that_has_waited_too_long_is_not_executed_later()
+    {
+        World.Master.Kill();
+        Client.Send("INCR k");
+
+        Assert.Equal("-TRYAGAIN", Client.ReadAfter(ParkedTooLongMs));
+        Assert.Empty(World.Replace().Requests);
+    }
+
+    [Fact]
+    public void What_a_former_master_refuses_goes_to_its_successor()
+    {
+        World.Master.Demote();
+        Assert.Equal("", Client.Ask("INCR k|GET k|INCR k"));
+
+        World.Replace();
+        Assert.Equal("1|1|2", Client.Read());
+    }
+
+    [Fact]
+    public void A_node_that_refuses_for_as_long_as_requests_wait_is_believed()
+    {
+        World.Master.Demote();
+        Client.Send("INCR k");
+
+        Assert.Equal("-READONLY", Client.ReadAfter(ParkedTooLongMs));
+    }
+
+    [Fact]
+    public void A_script_that_returns_the_code_of_a_refusal_is_not_run_again()
+    {
+        Client.Send("""EVAL "redis.call('INCR', 'k') return redis.error_reply('READONLY says the script')" 0|GET k""");
+
+        Assert.Equal("-READONLY|1", Client.ReadAfter(100));
+    }
+
+    [Theory]
+    [InlineData(true, "1|1")]
+    [InlineData(false, "-UNKNOWNOUTCOME|1")]
+    public void A_replaced_master_has_a_moment_to_answer(bool answers, string replies)
+    {
+        var former = World.Master;
+        SendUnanswered("INCR k");
+        World.Replace();
+        Assert.Equal("", Client.Ask("INCR next"));
+
+        former.HoldsReplies = !answers;
+        Assert.Equal(replies, Client.ReadAfter(300));
+        Assert.Equal("1", World.Master.Ask("GET next"));
+    }
+
+    [Fact]
+    public void Requests_are_held_while_a_master_hands_over()
+    {
+        Client.Ask("PING");
+        World.Loop.MasterLeaves("");
+        Assert.Equal("", Client.Ask("INCR k"));
+
+        Assert.Equal(["INCR k"], World.Replace().Requests);
+    }
+
+    [Fact]
+    public void A_short_reply_that_breaks_off_does_not_reach_the_client()
+    {
+        World.Master.Ask("SET k 0123456789");
+        SendUnanswered("GET k");
+        World.Master.Kill(afterBytes: 9);
+        World.Replace();
+
+        Assert.Equal("nil", Client.Read());
+        Assert.Empty(Client.Socket.FromRouter);
+    }
+
+    [Fact]
+    public void A_long_reply_that_breaks_off_ends_the_connection()
+    {
+        World.Master.Ask("SETRANGE k 200000 x");
+        SendUnanswered("GET k|PING");
+        World.Master.Kill(afterBytes: 100_000);
+        World.Replace();
+
+        Assert.True(Client.IsClosed);
+        Assert.Equal(100_000, Client.Socket.FromRouter.Count);
+    }
+
+    [Fact]
+    public void WAIT_does_not_vouch_for_writes_at_a_former_master()
+    {
+        var reader = World.Connect();
+        Client.Ask("SET k 1");
+        World.Fail();
+
+        Assert.Equal("0", reader.Ask("WAIT 0 0"));
+        Assert.Equal("-UNKNOWNOUTCOME|OK|0", Client.Ask("WAIT 0 0|SET k 2|WAIT 0 0"));
+    }
+
+    [Fact]
+    public void WAIT_counts_the_writes_that_went_over_a_shared_connection()
+    {
+        Client.Ask("SET k 1");
+        World.Master.Node.Replication.Acknowledged.Add(World.Master.Node.Replication.Offset);
+
+        Assert.Equal("OK", Client.Ask("SET k 2|WAIT 1 0"));
+    }
+
+    [Fact]
+    public void Only_clients_that_asked_hear_of_a_failover()
+    {
+        var other = World.Connect();
+        other.Ask("HELLO 3");
+        Client.Ask("HELLO 3|CLIENT MAINT_NOTIFICATIONS ON");
+        World.Fail();
+
+        Assert.Equal("[FAILING_OVER 1 5]|[FAILED_OVER 2]", Client.Read());
+        Assert.Equal("", other.Read());
+    }
+}

@@ -1,0 +1,98 @@
+using System.Text;
+using AkkaKv.Tests.Router.Harness;
+
+namespace AkkaKv.Tests.Router;
+
+/// <summary>Three shards answer as one server.</summary>
+public sealed class SeveralShardsTests() : RouterTest(shards: 3)
+{
+    [Theory]
+    [InlineData("MSET a 1 b 2 c 3|MGET c a nosuch b|EXISTS a b a|DBSIZE|DEL a c|KEYS *", "OK|[3 1 nil 2]|3|3|2|[b]")]
+    [InlineData("RENAME a b|SET a 1", "-CROSSSLOT|OK")]
+    [InlineData("CLIENT ROUTED USER default 0|PING", "-ERR|PONG")]
+    [InlineData("EVAL 'return 1' 1 a|EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 1 b", "1|1")]
+    public void A_pipeline_gets_the_replies_of_one_server(string pipeline, string replies) => Assert.Equal(replies, Client.Ask(pipeline));
+
+    [Fact]
+    public void Replies_wait_for_those_of_a_slow_shard_but_not_for_later_ones()
+    {
+        Client.Ask("MSET a 1 b 2 c 3");
+        World[1].IsFrozen = true;
+        Assert.Equal("2", Client.Ask("GET b|GET c|RENAME a b|GET a"));
+
+        World[1].IsFrozen = false;
+        Assert.Equal("3|-CROSSSLOT|1", Client.Read());
+    }
+
+    [Fact]
+    public void A_scan_goes_through_all_shards()
+    {
+        Client.Ask("MSET a 1 b 2 c 3");
+        var (cursor, keys) = ("0", new List<string>());
+        do
+        {
+            var words = Client.Ask($"SCAN {cursor}").Split(['[', ']', ' '], StringSplitOptions.RemoveEmptyEntries);
+            cursor = words[0];
+            keys.AddRange(words[1..]);
+        }
+        while (cursor != "0");
+
+        Assert.Equal(["b", "c", "a"], keys);
+    }
+
+    [Fact]
+    public void Old_and_new_clients_use_the_other_shards_while_one_is_down()
+    {
+        Client.Ask("SELECT 1");
+        World.Master.Kill();
+        World.Settle();
+
+        Assert.Equal("1|PONG", Client.Ask("INCR a|PING"));
+        Assert.Equal("OK|2", World.Connect().Ask("SELECT 1|INCR a"));
+    }
+
+    [Fact]
+    public void A_subscriber_hears_every_shard_and_one_confirmation()
+    {
+        Assert.Equal("[subscribe news 1]|[subscribe more 2]", Client.Ask("SUBSCRIBE news more"));
+        World.Fail(2);
+        World[1].Ask("PUBLISH news 1");
+        World[2].Ask("PUBLISH more 2");
+
+        Assert.Equal("[message news 1]|[message more 2]", Client.Read());
+    }
+
+    [Fact]
+    public void A_message_waits_for_the_earlier_writes_at_other_shards()
+    {
+        World[2].IsFrozen = true;
+        Client.Send("SET a 1|PUBLISH changed a");
+
+        Assert.Empty(World.Master.Requests);
+    }
+
+    [Fact]
+    public void An_invalidation_does_not_overtake_the_value_that_it_is_about()
+    {
+        Client.Ask("HELLO 3|CLIENT TRACKING ON|MSET a old c 3");
+        World[1].IsFrozen = true;
+        Client.Send("GET c|GET a");
+        World[2].Ask("SET a new");
+        Assert.Equal("", Client.Read());
+
+        World[1].IsFrozen = false;
+        Assert.Equal("3|old|[invalidate [a]]", Client.Read());
+    }
+
+    [Fact]
+    public void A_request_may_arrive_byte_by_byte()
+    {
+        foreach (var piece in Encoding.ASCII.GetBytes("*2\r\n$4\r\nINCR\r\n$1\r\na\r\nINCR a\r\n"))
+        {
+            Client.Socket.Write([piece]);
+            World.Settle();
+        }
+
+        Assert.Equal("1|2", Client.Read());
+    }
+}

@@ -1,0 +1,78 @@
+using AkkaKv.Tests.Router.Harness;
+
+namespace AkkaKv.Tests.Router;
+
+/// <summary>Plain requests of many clients travel on the same connections, and no client notices.</summary>
+public sealed class SharedConnectionTests() : RouterTest(shards: 1)
+{
+    [Fact]
+    public void Clients_share_only_with_those_of_the_same_user_and_database()
+    {
+        World.Configure("ACL SETUSER reader on >pw ~* +@read");
+        var (reader, other) = (World.Connect(), World.Connect());
+        reader.Ask("AUTH reader pw");
+        other.Ask("SELECT 1");
+
+        // The first round opens the shared connections.
+        for (var round = 1; round <= 3; round++)
+            Assert.Equal(($"{round}", "-NOPERM", $"{-round}"), (Client.Ask("INCR k"), reader.Ask("INCR k"), other.Ask("DECR k")));
+    }
+
+    [Fact]
+    public void A_client_that_is_gone_leaves_its_replies_to_nobody()
+    {
+        var other = World.Connect();
+        SendUnanswered("INCRBY mine 7");
+        other.Send("INCR yours");
+        World.Loop.Clients.MaxBy(client => client.Id)!.Abort();
+        World.Master.HoldsReplies = false;
+
+        Assert.Equal("1", other.Read());
+    }
+
+    [Fact]
+    public void A_client_that_waits_holds_up_nobody()
+    {
+        Client.Send("LPOP q|BLPOP q 0|GET k");
+
+        Assert.Equal("OK|1", World.Connect().Ask("SET k 1|RPUSH q job"));
+        Assert.Equal("nil|[q job]|1", Client.Read());
+    }
+
+    [Fact]
+    public void Paused_writes_hold_up_no_reads_of_others_and_run_once()
+    {
+        var reader = World.Connect();
+        reader.Ask("GET k");
+        Client.Ask("INCR k");
+        World.Master.Ask("CLIENT PAUSE 60000 WRITE");
+
+        Assert.Equal("", Client.Ask("INCR k|GET k"));
+        Assert.Equal("1", reader.Ask("GET k"));
+        World.Master.Ask("CLIENT UNPAUSE");
+        Assert.Equal("2|2", Client.ReadAfter(100));
+    }
+
+    [Fact]
+    public void Requests_keep_their_order_between_shared_and_own_connections()
+    {
+        SendUnanswered("SET k 1");
+        Client.Send("EVAL \"return redis.call('INCR', 'k')\" 0|GET k");
+        Assert.Equal("1", World.Master.Ask("GET k"));
+
+        World.Master.HoldsReplies = false;
+        Assert.Equal("OK|2|2", Client.Read());
+    }
+
+    [Fact]
+    public void Connections_end_with_their_clients_and_shared_ones_a_while_later()
+    {
+        var idle = World.OpenSockets;
+        Client.Ask("SET k 1");
+        Client.Ask("GET k|QUIT");
+        Assert.True(World.OpenSockets > idle);
+
+        World.Pass(11_000);
+        Assert.Equal((idle, 0), (World.OpenSockets, World.Loop.ClientCount));
+    }
+}
