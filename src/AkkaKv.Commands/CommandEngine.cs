@@ -402,7 +402,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    private bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
+    internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
     /// <summary>What new keys remember of their use, as the policy of maxmemory wants to have it.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? UseCounter.New(nowMs) : AccessClock.At(nowMs);

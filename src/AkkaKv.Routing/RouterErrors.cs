@@ -18,6 +18,7 @@ internal static class RouterErrors
     private static readonly byte[][] CodesOfNotExecuted =
     [
         .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ').Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
+        "-ERR Can't execute '"u8.ToArray(), "-ERR unknown command '"u8.ToArray(),
     ];
 
     public static RouterError UnknownOutcome { get; } =

@@ -22,6 +22,12 @@ public sealed class KeyChanges(CommandEngine engine)
             }
         }
 
+        // A key that is on its way from another shard has not changed for any client.
+        if (engine.Tracking.ClientCount > 0 && engine.IsForeign(key))
+        {
+            return;
+        }
+
         // What a script changes, its caller has changed.
         engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
     }

@@ -128,12 +128,12 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
         return vouches;
     }
 
-    public void OnTrusted(OwnConnection connection, bool wasDismissed)
+    public void OnTrusted(OwnConnection connection, bool wasDismissed, bool isReplica)
     {
-        // The same master went on without the client, which has missed messages and must find out.
+        // The same master went on without the client, which has missed messages and must find out. One that is a replica now has closed the connection for its handover.
         if (wasDismissed)
             client.Dismiss(null);
-        else if (connection.RunId == _lostRunId && client.State.Listens)
+        else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
             client.Dismiss(RouterErrorKind.StateLost);
     }
 

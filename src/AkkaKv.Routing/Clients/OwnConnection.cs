@@ -139,7 +139,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
             Repeat(Words.Of("MONITOR"));
     }
 
-    protected override void OnTrusted(bool wasDismissed) => lane.OnTrusted(this, wasDismissed);
+    protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
 
     protected override void OnReady() => lane.OnReady(this);
 

@@ -154,7 +154,7 @@ internal sealed class Forwarder
     private bool RunsAlone(Request request) => request.Transaction is not null
         ? request.Command.Action == RouterAction.Discard
         : request.Blocks || (request.Command.Rule.To == RouteTo.Router ? request.Command.Action != RouterAction.Caching
-            : request.Command.Action == RouterAction.Replication || (request.Command.Rule.To != RouteTo.SplitKeys && FanOut.Applies(request)));
+            : request.Command.Action is RouterAction.Replication or RouterAction.FlushScripts || (request.Command.Rule.To != RouteTo.SplitKeys && FanOut.Applies(request)));
 
     /// <summary>Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still served.</summary>
     private bool IsBarrier(Request request) => request.Transaction is { } transaction
@@ -184,7 +184,7 @@ internal sealed class Forwarder
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);
-        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RouteTo.SplitKeys } && parts.Count > 1
+        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RouteTo.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
             && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
         if (mayBeDeniedInPart && !TryCheckRights(request))
             return false;

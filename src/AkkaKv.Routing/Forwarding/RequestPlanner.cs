@@ -27,6 +27,13 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         if (command.IsPlain && request.Slot != Request.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
             return;
 
+        // A master refuses it in Redis's words, and nothing that it would otherwise mean applies.
+        if (IsBarredBySubscription(command) && request.Slot != Request.SeveralSlots && command.Action != RouterAction.Internal)
+        {
+            request.Command = RoutedCommand.Unknown;
+            return;
+        }
+
         var refusal = FindRefusal(request);
         if (refusal is null)
             refusal = transactions.Plan(request);
@@ -53,12 +60,14 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         client.Replies.Answer(request, reply);
     }
 
+    private bool IsBarredBySubscription(RoutedCommand command) => client.State is { IsSubscribed: true, IsResp3: false } && !command.IsAllowedWhenSubscribed;
+
     private RouterError? FindRefusal(Request request)
     {
         var (command, hasSlots) = (request.Command, client.Loop.Shards.HasSlots);
         if (command.Action == RouterAction.Internal)
             return RouterErrors.Internal;
-        if (client.State is { IsSubscribed: true, IsResp3: false } && !command.IsAllowedWhenSubscribed && (hasSlots || command.Action == RouterAction.ReplyMode))
+        if (IsBarredBySubscription(command))
             return RouterErrors.Refused($"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         if (!hasSlots)
             return command.Action == RouterAction.Replication ? FindReplicationRefusal(request) : null;

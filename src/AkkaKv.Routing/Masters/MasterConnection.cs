@@ -190,7 +190,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Sends the state that the connection needs. It is ready when all of that is answered.</summary>
     protected abstract void Introduce();
 
-    protected virtual void OnTrusted(bool wasDismissed)
+    protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
     {
     }
 
@@ -288,7 +288,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     private void OnProofAnswered(RespValue reply)
     {
-        if (reply.IsError || reply.Items is not [var runId, var dismissed, ..])
+        if (reply.IsError || reply.Items is not [var runId, var dismissed, var replica, ..])
         {
             if (!RouterErrors.IsTransient(reply.Text))
                 shard.OnProofRejected();
@@ -297,7 +297,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         (RunId, HasItsId) = (runId.Text, true);
-        OnTrusted(dismissed.Integer != 0);
+        OnTrusted(dismissed.Integer != 0, replica.Integer != 0);
     }
 
     private void BeginIntroduction()

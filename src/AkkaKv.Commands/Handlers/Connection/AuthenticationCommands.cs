@@ -116,7 +116,9 @@ internal static class AuthenticationCommands
         reply.Bulk("mode"u8);
         reply.Bulk(context.Engine.VisibleCluster(session) is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
-        reply.Bulk(context.Engine.Replication.IsReplica ? "replica"u8 : "master"u8);
+
+        // A router's client may reach a master that has just handed over. Its library would stop writing to a replica.
+        reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         reply.Array(0);
     }

@@ -77,7 +77,7 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, and whether the client was dismissed.</summary>
+    /// <summary>TRUST proof id address local-address age-ms. Without an address the connection is shared. The reply is the node's run id, whether the client was dismissed, and whether the node is a replica.</summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
@@ -107,8 +107,9 @@ internal static class RoutedClientCommand
 
         session.CreatedAtMs = context.NowMs - ageMs;
         session.Router = new RouterLink(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6])) { Role = args[5].IsEmpty ? RouterLinkRole.Shared : RouterLinkRole.Extra };
-        context.Reply.Array(2);
+        context.Reply.Array(3);
         context.Reply.Bulk(engine.Server.Facts.RunId);
         context.Reply.Integer(engine.Routers.WasDismissed(id) ? 1 : 0);
+        context.Reply.Integer(engine.Replication.IsReplica ? 1 : 0);
     }
 }

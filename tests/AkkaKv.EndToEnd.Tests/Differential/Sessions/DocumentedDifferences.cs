@@ -25,7 +25,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 {
     private static readonly string[] Split = ["MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "SSUBSCRIBE", "SUNSUBSCRIBE"];
     private static readonly string[] ForOneServer = ["REPLICAOF", "SLAVEOF", "FAILOVER", "SHUTDOWN", "PSYNC", "SYNC"];
-    private static readonly string[] ForAllShards = ["KEYS", "DBSIZE", "FLUSHALL", "FLUSHDB", "SCAN", "RANDOMKEY", "SWAPDB"];
+    private static readonly string[] ForAllShards = ["KEYS", "DBSIZE", "FLUSHALL", "FLUSHDB", "SCAN", "RANDOMKEY", "SWAPDB", "SAVE"];
     private static readonly string[] Blocking = ["BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"];
 
     /// <summary>A value that was copied to another node may be stored in another way there.</summary>
@@ -53,6 +53,10 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
+
+    /// <summary>The router refuses a subscriber's request for several slots itself, whether or not its user may send it.</summary>
+    public static bool IsOtherError(Request request, Frame expected, Frame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
+        && actual.Text.StartsWith("-ERR Can't execute", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
     public static bool Has(Request request, string word) =>
         request.Arguments.Any(argument => Encoding.Latin1.GetString(argument).Equals(word, StringComparison.OrdinalIgnoreCase));

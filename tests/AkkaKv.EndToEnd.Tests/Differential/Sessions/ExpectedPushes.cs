@@ -10,6 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 internal sealed class ExpectedPushes(SessionOptions options)
 {
     private const string AllKeys = "all keys";
+    private const string BrokenRedirection = "a redirection that is broken";
 
     private readonly Dictionary<string, Queue<string>> _messages = [];
     private readonly Dictionary<string, int> _allowed = [];
@@ -35,7 +36,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
 
         foreach (string key in keys)
         {
-            _allowed[key] = _allowed.GetValueOrDefault(key) + (key == AllKeys && options.HasShards ? SessionGenerator.Tags.Length : 1);
+            _allowed[key] = _allowed.GetValueOrDefault(key) + (key is AllKeys or BrokenRedirection && options.HasShards ? SessionGenerator.Tags.Length : 1);
             _due.Add(key);
         }
     }
@@ -48,7 +49,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
             return _messages.TryGetValue(SequenceOf(push), out Queue<string>? queue) && queue.TryDequeue(out string? next) && next == push.ToString();
         }
 
-        if (keys is [AllKeys] && options.Disturbance != Disturbance.None)
+        if (keys is [AllKeys or BrokenRedirection] && options.Disturbance != Disturbance.None)
         {
             _invalidatedSinceFlush = [];
             _due.Clear();
@@ -64,7 +65,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     public void EndTurn(bool invalidationsMayBeLost) => _due.RemoveWhere(key => _invalidatedSinceFlush?.Add(key) == true || invalidationsMayBeLost);
 
     private static string[]? InvalidatedKeys(RespValue push) =>
-        push[0].Text == "tracking-redir-broken" ? ["the broken redirection"]
+        push[0].Text == "tracking-redir-broken" ? [BrokenRedirection]
         : push[0].Text != "invalidate" && push[1].Text != PushStories.InvalidationChannel ? null
         : push.Items[^1].IsNull ? [AllKeys]
         : [.. push.Items[^1].Items.Select(key => Request.Quote(key.Bytes))];

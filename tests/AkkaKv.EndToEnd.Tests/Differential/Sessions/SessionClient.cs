@@ -88,7 +88,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         if (ExpectedPushes.IsPush(actual))
         {
             string? missing = Pushes.Missing;
-            return Pushes.Accept(actual) ? null : Difference("extra push", "a push", missing ?? "nothing", actual);
+            bool isFarewell = AtSingle.IsClosed && actual.Value.Items[^1].IsNull;
+            return isFarewell || Pushes.Accept(actual) ? null : Difference("extra push", "a push", missing ?? "nothing", actual);
         }
 
         if (!_replies.TryDequeue(out var next))
@@ -98,7 +99,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
         (Request? request, Treatment treatment, Frame expected) = next;
         router.Ids.Note(number, request, actual);
-        if (treatment == Treatment.Refused)
+        if (treatment == Treatment.Refused || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
         {
             return actual.Value.IsError ? null : Difference($"{request?.Name} is not refused", $"{request}", "(the router should refuse it)", actual);
         }

@@ -56,6 +56,9 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         if (!_clients.TryGetValue(number, out SessionClient? client))
         {
             _clients[number] = client = new SessionClient(number, _single, _router, options);
+
+            // From here on the single server reads this connection as promptly as the observer's.
+            client.AtSingle.Ask([Request.Of("PING")]);
         }
 
         if (client.IsBlocked)
@@ -65,7 +68,9 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         }
 
         bool wasBlocked = client.IsBlocked;
-        List<Request> sent = PlayAtSingle(client, drawn, ending);
+        List<Request> sent = PlayAtSingle(client, drawn);
+        ending = client.AtSingle.IsClosed && ending != Ending.Close ? Ending.None : ending;
+        EndAtSingle(client, ending);
         Requests += sent.Count;
         _hasBroadcasts |= sent.Exists(request => DocumentedDifferences.Has(request, "BCAST"));
         foreach (SessionClient each in _clients.Values)
@@ -77,6 +82,10 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         {
             client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
             client.Abandon();
+        }
+        else if (client.AtSingle.IsClosed && ending == Ending.None && options.Disturbance != Disturbance.None)
+        {
+            client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
         }
         else
         {
@@ -95,7 +104,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     }
 
     /// <summary>Returns the requests that the router is to get.</summary>
-    private List<Request> PlayAtSingle(SessionClient client, List<Request> drawn, Ending ending)
+    private List<Request> PlayAtSingle(SessionClient client, List<Request> drawn)
     {
         List<Request> sent = [];
 
@@ -103,7 +112,9 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
         {
             Treatment treatment = client.Rules.Judge(request);
-            if (treatment == Treatment.LeftOut)
+
+            // Bytes for a closed connection bring a reset, which can overtake the last replies in the simulated network.
+            if (treatment == Treatment.LeftOut || (client.AtSingle.IsClosed && options.Disturbance != Disturbance.None))
             {
                 continue;
             }
@@ -129,18 +140,17 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             client.Rules.Note(request, reply);
         }
 
-        if (ending != Ending.None && !client.AtSingle.IsClosed)
-        {
-            client.AtSingle.End(ending);
-        }
+        return sent;
+    }
 
+    private void EndAtSingle(SessionClient client, Ending ending)
+    {
+        client.AtSingle.End(ending);
         _single.CatchUp();
         foreach (SessionClient each in _clients.Values)
         {
             each.ReadSingle();
         }
-
-        return sent;
     }
 
     private SessionDifference? AwaitRouter()

@@ -34,6 +34,10 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, Ending Endin
 
     public static SessionStep Alone(params string[] lines) => Of(lines) with { IsAlone = true };
 
+    /// <summary>Reads turns such as <c>0: MULTI | GET key</c>, whose arguments have no blanks.</summary>
+    public static List<SessionStep> Parse(params string[] turns) =>
+        [.. turns.Select((turn, number) => Of(turn[3..].Split(" | ")) with { Turn = number, Client = turn[0] - '0' })];
+
     /// <summary>One line for each turn: the client, and its pipeline as it can be typed into redis-cli.</summary>
     public static string Print(IEnumerable<SessionStep> steps) => string.Join('\n', steps.GroupBy(step => step.Turn).Select(turn =>
         $"  {turn.First().Client}: {string.Join(" | ", turn.SelectMany(step => step.Requests))}{(turn.Last().Ending == Ending.None ? "" : $" [{turn.Last().Ending}]")}"));

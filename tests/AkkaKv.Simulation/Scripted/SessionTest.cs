@@ -1,0 +1,66 @@
+using AkkaKv.EndToEnd.Tests.Differential.Sessions;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Sessions;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A test that plays the same sessions at a router and at a single node in a world of its own, and expects no difference but the documented ones.</summary>
+public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private protected static readonly ClusterOptions OneMaster = new() { AppendFsync = null };
+    private protected static readonly ClusterOptions Shards = OneMaster with { Layout = Layout.DeclaredShards, Shards = 2 };
+
+    private const int FailuresShownMax = 6;
+    private const int TraceLinesShown = 40;
+
+    /// <summary>Its network takes the same time for every packet, so that requests of different connections arrive in the order in which they were sent.</summary>
+    private static readonly ClusterOptions SingleNode = new()
+    {
+        NodesPerShard = 1,
+        Sentinels = 1,
+        Routers = 0,
+        HasQuorum = false,
+        AppendFsync = null,
+        Weather = Weather.Calm with { DelayMinUs = 20, DelayMaxUs = 20, SplitChance = 0 },
+    };
+
+    private readonly ITestOutputHelper _output = output;
+
+    /// <summary>Plays sessions one after the other, while the upheavals that <c>begin</c> starts go on.</summary>
+    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<Upheavals> begin, IEnumerable<int> seeds, Func<int, SessionOptions, List<SessionStep>> draw)
+    {
+        using var single = new ClusterWorld(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
+        single.Start();
+        Assert.True(single.RunUntil(() => single.Monitoring.Masters.Any(), 30_000));
+        Start(cluster);
+        World.MoveChecker.ExpectsFlushes = true;
+        begin(new Upheavals(World));
+
+        var options = new SessionOptions(cluster.HasShards) { Disturbance = disturbance, HasNewerCommands = true, Password = cluster.HasPassword ? Topology.Password : null };
+        Dictionary<string, string> failures = [];
+        var (sessions, requests, cutShort) = (0, 0, 0);
+        foreach (var seed in seeds.TakeWhile(_ => failures.Count < FailuresShownMax))
+        {
+            // Expiry times are compared, so both worlds need about the same time of day.
+            single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
+            World.Trace.Note("test", $"begins session {seed}");
+            using var run = new SessionRun(
+                new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
+            var linesBefore = World.Trace.Lines.Count;
+            var difference = run.Play(draw(seed, options));
+            (sessions, requests, cutShort) = (sessions + 1, requests + run.Requests, cutShort + (difference is null ? 0 : 1));
+            if (difference is { IsDocumented: false })
+            {
+                failures.TryAdd(difference.Kind, $"Session {seed}, at {World.Queue.NowMs} ms: {difference.Text}\n{SessionStep.Print(run.Played)}\n"
+                    + string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeLast(TraceLinesShown)));
+            }
+        }
+
+        _output.WriteLine($"{sessions} sessions, {cutShort} of them cut short by a difference, {requests} requests, {World.Queue.NowMs} simulated ms");
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures.Values));
+        Assert.True(cutShort <= sessions * 2 / 3, $"Only {sessions - cutShort} of {sessions} sessions were compared to their end.");
+    }
+}
