@@ -42,6 +42,21 @@ public sealed class MovedRequestTests : RouterTest
     }
 
     [Fact]
+    public void A_refused_request_is_repeated_only_when_the_later_ones_are_back()
+    {
+        World.CompleteMove();
+        World.Master.Before("SET b 1", () => World.Master.Ask("CLIENT PAUSE 60000 WRITE"));
+        Client.Send("SET hello 1|SET b 1|SET hello 2");
+        World.TellRouter();
+        World.Pass(100);
+        Assert.Empty(World[1].Requests);
+
+        World.Master.Ask("CLIENT UNPAUSE");
+        World.Pass(100);
+        Assert.Equal("OK|OK|OK|2", Client.Ask("GET hello"));
+    }
+
+    [Fact]
     public void A_message_is_published_after_the_write_before_it()
     {
         var listener = World.Connect();

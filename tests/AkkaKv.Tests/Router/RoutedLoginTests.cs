@@ -65,7 +65,9 @@ public sealed class RoutedLoginTests() : RouterTest(shards: 3)
         World[2].HoldsReplies = false;
         World.Settle();
 
+        // The first request would open a shared connection, and the second would use it.
         Assert.EndsWith("|OK|-NOPERM", Client.Ask("SET a 1"), StringComparison.Ordinal);
+        Assert.Equal("-NOPERM", Client.Ask("SET a 1"));
     }
 
     [Fact]
