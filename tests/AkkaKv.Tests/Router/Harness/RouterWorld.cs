@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Platform;
 using AkkaKv.Routing;
 using AkkaKv.Slots;
@@ -23,6 +24,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     private bool _wantsCron;
     private int _moves;
 
+    /// <summary>Starts masters and a router that knows them.</summary>
     /// <param name="shards">With one, the cluster has no slots.</param>
     /// <param name="isTrusted">Whether the masters know the router's secret.</param>
     /// <param name="limits">The router's limits.</param>
@@ -109,7 +111,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     /// <summary>Begins to move a key's slot. Only the router hears of it, so that the source does not hold requests.</summary>
     public void BeginMove(string key, int to)
     {
-        var slot = KeySlot.Of(System.Text.Encoding.ASCII.GetBytes(key));
+        var slot = KeySlot.Of(Encoding.ASCII.GetBytes(key));
         Map = Map.Begin(new SlotMove($"m{++_moves}", Map.OwnerOf(slot)!, Map.Shards[to], [new SlotRange(slot, slot)]))!;
         TellRouter();
     }
@@ -192,9 +194,13 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         var hasWorked = _connecting.Count > 0;
         for (var count = _connecting.Count; count > 0; count--)
             Open(_connecting.Dequeue());
-        hasWorked |= _sockets.Count(socket => socket.Deliver()) > 0 || Loop.NeedsFlush;
+        foreach (var socket in _sockets)
+            hasWorked |= socket.Deliver();
+        hasWorked |= Loop.NeedsFlush;
         Loop.Flush();
-        return _nodes.Count(node => node.Work()) > 0 || hasWorked;
+        foreach (var node in _nodes)
+            hasWorked |= node.Work();
+        return hasWorked;
     }
 
     private void Open((MasterAddress Master, RouterEndpoint Endpoint) wanted)

@@ -76,7 +76,9 @@ internal sealed class TestMaster : IDisposable
     /// <summary>Reads, executes and answers; false if there was nothing to do.</summary>
     public bool Work()
     {
-        var hasWorked = _links.Count(link => link.Work()) > 0;
+        var hasWorked = false;
+        foreach (var link in _links)
+            hasWorked |= link.Work();
         _links.RemoveAll(link => link.HasEnded);
         return hasWorked;
     }
