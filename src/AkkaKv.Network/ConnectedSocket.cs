@@ -31,6 +31,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether bytes have arrived that were not received yet.</summary>
     internal abstract bool HasInput { get; }
 
+    /// <summary>Whether the system holds output that the peer has not acknowledged; false where it does not tell.</summary>
+    internal virtual bool HasUndeliveredOutput => false;
+
     /// <summary>Where a busy connection continues after it has let others run.</summary>
     internal abstract IWorkers Workers { get; }
 

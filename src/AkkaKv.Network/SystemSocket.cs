@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -45,6 +46,26 @@ public sealed class SystemSocket : ConnectedSocket
             try
             {
                 return _socket.Available > 0;
+            }
+            catch (Exception e) when (HasEnded(e))
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    internal override bool HasUndeliveredOutput
+    {
+        get
+        {
+            if (!OperatingSystem.IsLinux() || IsUnix)
+                return false;
+            try
+            {
+                var info = default(LinuxTcpInfo);
+                _socket.GetRawSocketOption(LinuxTcpLevel, LinuxTcpInfo.Option, MemoryMarshal.AsBytes(new Span<LinuxTcpInfo>(ref info)));
+                return info.State != LinuxTcpInfo.Closed && (info.UnacknowledgedSegments > 0 || info.UnsentBytes > 0);
             }
             catch (Exception e) when (HasEnded(e))
             {
@@ -138,5 +159,22 @@ public sealed class SystemSocket : ConnectedSocket
         {
             return Nowhere;
         }
+    }
+
+    /// <summary>Three fields of Linux's <c>struct tcp_info</c>.</summary>
+    [StructLayout(LayoutKind.Explicit)]
+    private readonly struct LinuxTcpInfo
+    {
+        public const int Option = 11;
+        public const byte Closed = 7;
+
+        [FieldOffset(0)]
+        public readonly byte State;
+
+        [FieldOffset(24)]
+        public readonly uint UnacknowledgedSegments;
+
+        [FieldOffset(144)]
+        public readonly uint UnsentBytes;
     }
 }

@@ -88,6 +88,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
+    /// <summary>Whether the peer has acknowledged all output, as far as the system tells. It costs a system call.</summary>
+    public bool IsAllDelivered => UnsentBytes == 0 && !_socket.HasUndeliveredOutput;
+
     /// <summary>The receive buffer; unread input stands in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
     protected byte[] Buffer { get; private set; } = [];
 

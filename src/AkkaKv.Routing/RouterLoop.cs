@@ -38,6 +38,9 @@ public sealed class RouterLoop
     /// <summary>Whether the loop takes clients and has a connection to a master with slots.</summary>
     public bool IsReady => !IsDraining && Shards.IsAnyReachable;
 
+    /// <summary>Whether the router is stopping.</summary>
+    public bool IsDraining { get; private set; }
+
     /// <summary>Whether <see cref="Flush"/> has work.</summary>
     public bool NeedsFlush => _dueClients.Count > 0 || _dueConnections.Count > 0;
 
@@ -63,8 +66,6 @@ public sealed class RouterLoop
     internal long NowNanoseconds { get; private set; }
 
     internal long NowMs { get; private set; }
-
-    internal bool IsDraining { get; private set; }
 
     /// <summary>Reads the clock for the event that follows.</summary>
     public void Begin()

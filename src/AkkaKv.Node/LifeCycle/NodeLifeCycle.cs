@@ -13,6 +13,9 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     /// <summary>Routers learn of the successor a moment after the handover. A stopped node would leave what they still send unanswered, with an unknown outcome.</summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A keyspace that has saved answers nothing more, so the router in its process may wait for replies that never come.</summary>
+    private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
+
     private volatile NodeState _state;
     private NodeStop _outcome = new();
     private IDisposable? _timer;
@@ -56,8 +59,9 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
         }
 
         // A drain cannot be taken back, so it does not begin while a signal may still be refused.
+        var isCutShort = _state == NodeState.Saving && timeout > DrainAfterSaveMax;
         Enter(NodeState.Draining);
-        Wait(timeout, StopData);
+        Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
         parts.Drain(InThisStep(StopData));
     }
 

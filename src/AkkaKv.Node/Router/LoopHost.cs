@@ -42,6 +42,9 @@ internal sealed class LoopHost : IRouterHost
     /// <summary>To be used only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
     public RouterLoop Loop { get; }
 
+    /// <summary>The connections that a drain has not closed yet. To be used like <see cref="Loop"/>.</summary>
+    public LingeringSockets Lingering { get; } = new();
+
     /// <summary>Takes the loop until the result is disposed.</summary>
     public Turn Enter()
     {

@@ -81,6 +81,8 @@ internal sealed class RouterCore
 
         bool IsWaiting()
         {
+            foreach (var host in _loops)
+                host.Run(host.Lingering.CloseDelivered);
             if (!isDone && (clock.MonotonicMs >= deadlineMs || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
             {
                 isDone = true;
@@ -96,6 +98,8 @@ internal sealed class RouterCore
     {
         _listener?.Dispose();
         OnEachLoop(loop => loop.Close());
+        foreach (var host in _loops)
+            host.Run(host.Lingering.Close);
     }
 
     /// <summary>The shards or their masters have changed.</summary>

@@ -32,6 +32,12 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
 
     void IRouterSocket.SendAndClose(OutputBuffer bytes)
     {
+        if (host.Loop.IsDraining && host.Lingering.TryAdd(this, bytes.Length))
+        {
+            Send(bytes);
+            return;
+        }
+
         HoldForEnd();
         Send(bytes);
         CloseWhenSent();

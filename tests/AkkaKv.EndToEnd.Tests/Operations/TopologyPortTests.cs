@@ -95,6 +95,34 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         Assert.Equal(0, await router.EndAsync());
     }
 
+    [Fact]
+    public async Task A_router_that_gets_SIGTERM_delivers_its_replies_to_a_slow_client_that_goes_on_sending()
+    {
+        // More than a client's receive buffer takes, and less than the router's send buffer.
+        const int Reads = 50;
+        string value = new('x', 20_000);
+        using var directory = new TestDirectory();
+        int port = FreePorts.Block(HttpOffset + 1);
+        using TestProcess router = StartRouter(port, shared.Cluster.SentinelPorts[0], directory);
+        await AwaitHealthAsync(port, "ready");
+        using RespConnection client = await RespConnection.OpenAsync(port);
+        using RespConnection idle = await RespConnection.OpenAsync(port);
+        await client.CallAsync("SET", "slowly read", value);
+        for (int read = 0; read < Reads; read++)
+            await client.SendAsync("GET", "slowly read");
+        await client.SendAsync("INCR", "behind the reads");
+        await Eventually.TrueAsync("the last request", async () => (await idle.CallAsync("EXISTS", "behind the reads")).Integer == 1);
+
+        router.Signal("TERM");
+        await Eventually.TrueAsync("the end of the idle connection", () => Task.FromResult(idle.HasEnded));
+        await AwaitHealthAsync(port, "not ready: second is stopping");
+        await client.SendAsync("INCR", "behind the reads");
+        for (int read = 0; read < Reads; read++)
+            Assert.Equal(value, (await client.ReceiveAsync()).Text);
+        Assert.Equal(1, (await client.ReceiveAsync()).Integer);
+        Assert.Equal(0, await router.EndAsync());
+    }
+
     private static TestProcess StartRouter(int port, int sentinelPort, TestDirectory directory)
     {
         string[] settings =

@@ -194,6 +194,19 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
+    public void A_router_does_not_wait_long_for_a_keyspace_of_its_own_process_that_has_stopped()
+    {
+        _parts.DrainTimeout = TimeSpan.FromSeconds(10);
+        Serve();
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("save");
+        Assert.Equal(NodeState.Draining, _life.State);
+        _workers.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(NodeState.FinalSave, _life.State);
+    }
+
+    [Fact]
     public void An_illegal_transition_throws()
     {
         Serve();
