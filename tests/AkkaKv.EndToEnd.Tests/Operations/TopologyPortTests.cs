@@ -95,7 +95,7 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         Assert.Equal(0, await router.EndAsync());
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task A_router_that_gets_SIGTERM_delivers_its_replies_to_a_slow_client_that_goes_on_sending()
     {
         // More than a client's receive buffer takes, and less than the router's send buffer.

@@ -1,0 +1,9 @@
+namespace AkkaKv.EndToEnd.Tests.Harness;
+
+/// <summary>A test of what the product does only on Linux; skipped elsewhere.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class LinuxFactAttribute : FactAttribute
+{
+    /// <summary>Looks at the operating system.</summary>
+    public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "needs Linux";
+}
