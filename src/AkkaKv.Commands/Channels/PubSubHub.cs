@@ -14,6 +14,8 @@ public sealed class PubSubHub
     private readonly Dictionary<byte[], HashSet<ClientSession>> _patterns = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _shardChannels = new(ByteKeyComparer.Instance);
     private readonly Func<ReadOnlySpan<byte>, bool> _isSilent;
+    private readonly OutputBuffer _held = new();
+    private ClientSession? _replying;
 
     /// <param name="isSilent">Whether a key causes no keyspace events here, because the shard that owns it publishes them.</param>
     internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isSilent = isSilent;
@@ -113,6 +115,19 @@ public sealed class PubSubHub
         }
     }
 
+    /// <summary>Keeps the messages for a session until <see cref="EndReply"/>, so that none stands in the middle of its reply.</summary>
+    internal void BeginReply(ClientSession session) => _replying = session;
+
+    internal void EndReply()
+    {
+        if (!_held.IsEmpty)
+        {
+            _held.MoveTo(_replying!.Reply.Output);
+        }
+
+        _replying = null;
+    }
+
     internal bool Subscribe(ClientSession session, ReadOnlySpan<byte> channel) =>
         Add(_channels, SubscriptionsOf(session).Channels, session, channel);
 
@@ -182,7 +197,7 @@ public sealed class PubSubHub
 
     private static Subscriptions SubscriptionsOf(ClientSession session) => session.Subscriptions ??= new Subscriptions();
 
-    private static void Deliver(
+    private void Deliver(
         ClientSession listener,
         ReadOnlySpan<byte> kind,
         bool isPattern,
@@ -197,8 +212,8 @@ public sealed class PubSubHub
 
         // CLIENT REPLY OFF concerns replies, not messages.
         ReplyWriter reply = listener.Reply;
-        bool muted = reply.Muted;
-        reply.Muted = false;
+        (bool muted, OutputBuffer output) = (reply.Muted, reply.Output);
+        (reply.Muted, reply.Output) = (false, listener == _replying ? _held : output);
         reply.Push(isPattern ? 4 : 3);
         reply.Bulk(kind);
         if (isPattern)
@@ -208,7 +223,7 @@ public sealed class PubSubHub
 
         reply.Bulk(channel);
         reply.Bulk(message);
-        reply.Muted = muted;
+        (reply.Muted, reply.Output) = (muted, output);
         listener.Host.OutputReady();
     }
 

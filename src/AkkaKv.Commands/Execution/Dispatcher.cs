@@ -143,7 +143,15 @@ internal sealed class Dispatcher
         _context.Database = _engine.Store[session.DatabaseIndex];
         HasBlocked = false;
         _engine.Tracking.Current = session;
-        Call(row);
+        if (row == _execRow || session is { Router: not null, IsSubscribed: true })
+        {
+            CallWithMessagesBehind(session, row);
+        }
+        else
+        {
+            Call(row);
+        }
+
         _engine.MoveMarks.Executed(session, row);
         if (session.IsClosing)
         {
@@ -151,6 +159,20 @@ internal sealed class Dispatcher
         }
 
         return HasBlocked ? ExecutionResult.Blocked : ExecutionResult.Continue;
+    }
+
+    /// <summary>A message inside an array would count as an element. A router would then give later requests the wrong replies.</summary>
+    private void CallWithMessagesBehind(ClientSession session, CommandRow row)
+    {
+        _engine.PubSub.BeginReply(session);
+        try
+        {
+            Call(row);
+        }
+        finally
+        {
+            _engine.PubSub.EndReply();
+        }
     }
 
     /// <summary>Between MULTI and EXEC commands are kept for later; false where there is no transaction, or the command is about it.</summary>

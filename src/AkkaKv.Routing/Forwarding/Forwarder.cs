@@ -145,7 +145,7 @@ internal sealed class Forwarder
             return false;
         _hasSentKeys &= Lanes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
-        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request)))
+        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayComeTooEarly(request)))
             _barrier = request;
         _hasSentKeys |= isSent && request is { Slot: not Request.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
@@ -160,6 +160,9 @@ internal sealed class Forwarder
     private bool IsBarrier(Request request) => request.Transaction is { } transaction
         ? request.IsQueued ? request.TransactionOffset == 0 && !Transactions.MayPipeline : transaction.StateChanges is not null
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
+
+    /// <summary>A slot's new owner may refuse this request and, having heard of the move meanwhile, execute the next. Then this one could not be repeated.</summary>
+    private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
     {

@@ -1,3 +1,4 @@
+using AkkaKv.Routing.Requests;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Masters;
@@ -5,7 +6,14 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
 internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 {
+    /// <summary>How long after the router a slot's new owner may hear of it.</summary>
+    private const long ArrivalMs = 500;
+
     private readonly List<RoutedShard> _shards = [];
+
+    /// <summary>For each slot, until when it counts as just moved. Null until one moves.</summary>
+    private long[]? _arrivesUntilMs;
+    private long _anyArrivesUntilMs = long.MinValue;
 
     /// <summary>Whether keys belong to slots.</summary>
     public bool HasSlots => hasSlots;
@@ -25,6 +33,10 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     /// <summary>The owner of a slot. For a slot that nobody has, some shard says so.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
+
+    /// <summary>Whether the owner of a slot, or of any of several, may not know yet that it has it.</summary>
+    public bool HasJustMoved(int slot) =>
+        loop.NowMs < _anyArrivesUntilMs && (slot == Request.SeveralSlots || (slot >= 0 && loop.NowMs < _arrivesUntilMs![slot]));
 
     public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
 
@@ -51,6 +63,8 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     {
         if (view.Map is not { } map)
             return;
+        if (Map is { } former && former.Version != map.Version)
+            NoteArrivals(former, map);
         Version += map.Version == Map?.Version ? 0 : 1;
         Map = map;
         for (var index = 0; index < Math.Max(_shards.Count, map.Shards.Count); index++)
@@ -83,6 +97,15 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     }
 
     public void Close() => _shards.ForEach(shard => shard.Close());
+
+    private void NoteArrivals(SlotMap former, SlotMap map)
+    {
+        for (var slot = 0; slot < KeySlot.Count; slot++)
+        {
+            if (former.IndexOfOwner(slot) is >= 0 and var owner && owner != map.IndexOfOwner(slot))
+                (_arrivesUntilMs ??= new long[KeySlot.Count])[slot] = _anyArrivesUntilMs = loop.NowMs + ArrivalMs;
+        }
+    }
 
     private RoutedShard At(int index)
     {

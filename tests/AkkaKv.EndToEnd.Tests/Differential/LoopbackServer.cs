@@ -11,13 +11,14 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
     private const int PollUs = 1000;
 
     private readonly List<Socket> _open = [];
+    private Socket? _sentOn;
 
     public ISessionSocket Connect()
     {
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Connect(IPAddress.Loopback, port);
         _open.Add(socket);
-        return new Connection(socket, _open);
+        return new Connection(socket, this);
     }
 
     public bool Await(Func<bool> isDone)
@@ -29,9 +30,9 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
                 return false;
             }
 
-            // A connection that the condition does not read stays readable, so the server needs its turn on a busy machine.
-            Thread.Yield();
-            Socket.Select(_open.ToList(), null, null, PollUs);
+            // A connection that the condition does not read stays readable. Waiting for it, too, would spin.
+            List<Socket> idle = _open.FindAll(socket => socket == _sentOn || !socket.Poll(0, SelectMode.SelectRead));
+            Socket.Select(idle.Count > 0 ? idle : [.. _open], null, null, PollUs);
         }
 
         return true;
@@ -39,12 +40,13 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
 
     public void Pause() => Thread.Sleep(1);
 
-    private sealed class Connection(Socket socket, List<Socket> open) : ISessionSocket
+    private sealed class Connection(Socket socket, LoopbackServer server) : ISessionSocket
     {
         public void Send(ReadOnlySpan<byte> bytes)
         {
-            if (open.Contains(socket))
+            if (server._open.Contains(socket))
             {
+                server._sentOn = socket;
                 socket.Send(bytes, SocketFlags.None, out _);
             }
         }
@@ -75,7 +77,7 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
 
         public void Dispose()
         {
-            open.Remove(socket);
+            server._open.Remove(socket);
             socket.Dispose();
         }
     }

@@ -21,6 +21,10 @@ public sealed class KnownSessionTests(ITestOutputHelper output) : SessionTest(ou
         Shards with { HasPassword = true }, $"0: AUTH {Topology.Password} | ACL SETUSER bob on nopass ~{{a}}* +@all", "1: PING", "1: MSET {a}n0 1 {b}n0 2 {c}n0 3 {a}n1 4");
 
     [Fact]
+    public void A_message_that_a_transaction_causes_for_its_own_client_follows_the_reply() =>
+        Play(Shards, "0: HELLO 3 | SUBSCRIBE news", "0: MULTI | PUBLISH news first | INCR {a}n0 | EXEC | GET {b}n0 | GET {a}n0");
+
+    [Fact]
     public void A_move_invalidates_no_single_keys() => PlayAgainAndAgain(
         Shards, Disturbance.Moves, upheavals => upheavals.Repeat(50, upheavals.MoveSlot), "0: MSET {a}n0 1 {b}n0 1 {c}n0 1", "1: HELLO 3 | CLIENT TRACKING ON BCAST", "1: PING", "0: PING");
 

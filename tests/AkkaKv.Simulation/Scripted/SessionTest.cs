@@ -1,3 +1,4 @@
+using AkkaKv.EndToEnd.Tests.Differential;
 using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
@@ -13,6 +14,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private protected static readonly ClusterOptions OneMaster = new() { AppendFsync = null };
     private protected static readonly ClusterOptions Shards = OneMaster with { Layout = Layout.DeclaredShards, Shards = 2 };
 
+    private const string SessionEnd = "ends the session";
     private const int FailuresShownMax = 6;
     private const int TraceLinesShown = 40;
 
@@ -44,23 +46,38 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         var (sessions, requests, cutShort) = (0, 0, 0);
         foreach (var seed in seeds.TakeWhile(_ => failures.Count < FailuresShownMax))
         {
-            // Expiry times are compared, so both worlds need about the same time of day.
-            single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
             World.Trace.Note("test", $"begins session {seed}");
-            using var run = new SessionRun(
-                new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
             var linesBefore = World.Trace.Lines.Count;
-            var difference = run.Play(draw(seed, options));
-            (sessions, requests, cutShort) = (sessions + 1, requests + run.Requests, cutShort + (difference is null ? 0 : 1));
-            if (difference is { IsDocumented: false })
-            {
-                failures.TryAdd(difference.Kind, $"Session {seed}, at {World.Queue.NowMs} ms: {difference.Text}\n{SessionStep.Print(run.Played)}\n"
-                    + string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeLast(TraceLinesShown)));
-            }
+            var (difference, played, sent) = Play(single, options, draw(seed, options));
+            (sessions, requests, cutShort) = (sessions + 1, requests + sent, cutShort + (difference is null ? 0 : 1));
+            if (difference is not { IsDocumented: false } || failures.ContainsKey(difference.Kind))
+                continue;
+
+            // A difference that needs an upheaval at a certain moment does not come again, and its session stays whole.
+            var trace = string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
+            bool FailsAgain(List<SessionStep> steps) => Play(single, options, steps).Difference is { IsDocumented: false } again && again.Kind == difference.Kind;
+            var shortest = FailsAgain(played) ? Shrinker.Shrink(played, FailsAgain) : played;
+            failures[difference.Kind] = $"Session {seed}: {difference.Text}\n{SessionStep.Print(shortest)}\n{(shortest == played ? trace : "")}";
         }
 
         _output.WriteLine($"{sessions} sessions, {cutShort} of them cut short by a difference, {requests} requests, {World.Queue.NowMs} simulated ms");
         Assert.True(failures.Count == 0, string.Join("\n\n", failures.Values));
         Assert.True(cutShort <= sessions * 2 / 3, $"Only {sessions - cutShort} of {sessions} sessions were compared to their end.");
+    }
+
+    private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(ClusterWorld single, SessionOptions options, List<SessionStep> steps)
+    {
+        // Expiry times are compared, so both worlds need about the same time of day.
+        single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
+        var run = new SessionRun(new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
+        SessionDifference? difference;
+        using (run)
+            difference = run.Play(steps);
+        World.Trace.Note("test", SessionEnd);
+
+        // Requests of a session that was cut short may still be on their way, and would show in the next.
+        if (difference is not null)
+            World.Run(options.Disturbance == Disturbance.Crashes ? 3_000 : 150);
+        return (difference, run.Played, run.Requests);
     }
 }

@@ -42,6 +42,18 @@ public sealed class MovedRequestTests : RouterTest
     }
 
     [Fact]
+    public void A_write_does_not_overtake_a_read_at_a_new_owner_that_hears_of_the_move_between_them()
+    {
+        World.CompleteMoveAtRouter();
+        World[1].Before("INCR hello", World.TellMasters);
+        Client.Send("EXISTS hello|INCR hello");
+        World.Pass(50);
+        World.TellMasters();
+
+        Assert.Equal("0|1", Client.ReadAfter(100));
+    }
+
+    [Fact]
     public void A_refused_request_is_repeated_only_when_the_later_ones_are_back()
     {
         World.CompleteMove();

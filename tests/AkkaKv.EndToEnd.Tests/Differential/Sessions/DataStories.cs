@@ -61,6 +61,14 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
             yield return Of(pool.Pick($"GET {Counter(tag)}", $"GET {Counter(tag)}", $"INCR {Counter()}", $"INCR {Counter(tag)}", "UNWATCH", "SELECT 1"));
         }
 
+        // The router knows a script when its EVAL is queued, and brings it to a shard when its EVALSHA is. Other stories must not come between.
+        string script = $"return(redis.call('incrby',KEYS[1],{pool.Random.Next(1_000_000)}))";
+        bool isLoaded = pool.Chance(30);
+        if (isLoaded)
+        {
+            yield return Of(ScriptCall(script, Tag(), "EVAL"));
+        }
+
         yield return Of("MULTI");
         for (int left = pool.Random.Next(6); left > 0; left--)
         {
@@ -70,7 +78,7 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
                 < 11 => Of($"{pool.Pick("INCR", "INCR", "GET", "LPOP")} {Counter(tag)}"),
                 < 13 => Of($"SELECT {pool.Pick(0, 0, 1, 3, 99)}"),
                 13 => Of(pool.Pick("NONSENSE", "GET", "MULTI", $"WATCH {Counter(tag)}", "KEYS *n*", "DBSIZE", "FLUSHALL", "CLIENT NONSENSE", "SAVE")),
-                14 => Of(ScriptCall(pool.Pick<string>(Scripts), tag, pool.Pick("EVAL", "EVALSHA"))),
+                14 => Of(ScriptCall(script, tag, isLoaded ? "EVALSHA" : "EVAL")),
                 15 => Of($"BLPOP {tag}nothing 0"),
                 16 => Of($"PUBLISH news.1 {pool.Random.Next()}"),
                 17 => Of(pool.Pick("SUBSCRIBE news.1", "UNSUBSCRIBE news.1", "PSUBSCRIBE news.*", "SUBSCRIBE news.1 news.2", "AUTH alice one")),

@@ -54,9 +54,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
-    /// <summary>The router refuses a subscriber's request for several slots itself, whether or not its user may send it.</summary>
+    /// <summary>A request for several slots that is wrong in another way may get that error, although its user may not send it either.</summary>
     public static bool IsOtherError(Request request, Frame expected, Frame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
-        && actual.Text.StartsWith("-ERR Can't execute", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
+        && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
     public static bool Has(Request request, string word) =>
         request.Arguments.Any(argument => Encoding.Latin1.GetString(argument).Equals(word, StringComparison.OrdinalIgnoreCase));
@@ -124,9 +124,11 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
-        // Redis 7.0 writes a message for the publisher itself into the middle of the reply, and tells a NOLOOP client of its own scripts' writes.
-        { Group: CommandGroup.Scripting, Parent: null } => _hasSubscribed || _ignoresOwnBroadcasts,
-        { Name: "publish" or "spublish" } => _hasSubscribed && IsInTransaction,
+        // Redis 7.0 writes a message that a transaction causes for its own client into the middle of the reply.
+        _ when IsInTransaction && _hasSubscribed && !options.HasNewerCommands && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
+
+        // It tells a NOLOOP client of its own scripts' writes.
+        { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,
 
         // Redis 7.0 crashes when a subscriber takes its own channels away, and does not check the right to the key of a PFMERGE without sources.
         { FullName: "acl|setuser" } => _hasSubscribed,

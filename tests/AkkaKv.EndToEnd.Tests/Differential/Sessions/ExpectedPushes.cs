@@ -41,6 +41,9 @@ internal sealed class ExpectedPushes(SessionOptions options)
         }
     }
 
+    /// <summary>The router may invalidate a key once more.</summary>
+    public void Allow(byte[] key) => _allowed[Request.Quote(key)] = _allowed.GetValueOrDefault(Request.Quote(key)) + 1;
+
     /// <summary>Whether the router's push was expected.</summary>
     public bool Accept(Frame push)
     {

@@ -138,6 +138,11 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             }
 
             client.Rules.Note(request, reply);
+            if (options.HasShards && reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true && request.Name is "MGET" or "EXISTS" or "TOUCH")
+            {
+                // The shards whose keys the user may read have tracked them.
+                _clients.Values.ToList().ForEach(each => Array.ForEach(request.Arguments, each.Pushes.Allow));
+            }
         }
 
         return sent;

@@ -133,6 +133,15 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         Pass(100);
     }
 
+    /// <summary>Completes the move, without its keys. Only the router hears of it.</summary>
+    public void CompleteMoveAtRouter()
+    {
+        Map = Map.Complete($"m{_moves}")!;
+        TellRouter();
+    }
+
+    public void TellMasters() => _masters.ForEach(master => master.Node.Engine.Slots.Learn(View, MonotonicMs, master.Node.NowMs));
+
     public void TellRouter()
     {
         Loop.Begin();
@@ -185,8 +194,6 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         _nodes.Add(new TestMaster(shard, _nodes.Count, _hasSlots, isTrusted));
         return _nodes[^1];
     }
-
-    private void TellMasters() => _masters.ForEach(master => master.Node.Engine.Slots.Learn(View, MonotonicMs, master.Node.NowMs));
 
     private bool Work()
     {
