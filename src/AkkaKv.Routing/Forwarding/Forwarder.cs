@@ -218,7 +218,7 @@ internal sealed class Forwarder
             return watching.Lane;
 
         // A script without keys runs at the same shard for every client.
-        return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
+        return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
     }
 
     private bool MustFollowOtherShards(Request request, Lane lane) => request.Command.Action switch

@@ -24,11 +24,15 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     /// <summary>The peer does not read, so what the router sends counts as unsent.</summary>
     public bool IsStalled { get; set; }
 
+    /// <summary>What the router has allocated while it took this socket's input.</summary>
+    public long AllocatedBytes { get; private set; }
+
     public long UnsentBytes => IsStalled ? FromRouter.Count : 0;
 
     public void Send(OutputBuffer bytes)
     {
-        FromRouter.AddRange(bytes.ToArray());
+        foreach (var run in bytes)
+            FromRouter.AddRange(run.Span);
         bytes.Clear();
     }
 
@@ -56,7 +60,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
         if (_hasNews)
         {
             _hasNews = false;
-            ToRouter.RemoveRange(0, endpoint.OnInput([.. ToRouter], 0, ToRouter.Count));
+            byte[] input = [.. ToRouter];
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            ToRouter.RemoveRange(0, endpoint.OnInput(input, 0, input.Length));
+            AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - before;
             _isPaused = !endpoint.WantsInput;
         }
         else

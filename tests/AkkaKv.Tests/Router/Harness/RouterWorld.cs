@@ -23,6 +23,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     private bool _wantsTicks;
     private bool _wantsCron;
     private int _moves;
+    private long _allocatedByFlushes;
 
     /// <summary>Starts masters and a router that knows them.</summary>
     /// <param name="shards">With one, the cluster has no slots.</param>
@@ -55,6 +56,9 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
 
     /// <summary>The connections that the router has open, to clients and masters.</summary>
     public int OpenSockets => _sockets.Count(socket => !socket.IsClosedByRouter);
+
+    /// <summary>What the router has allocated for input and output.</summary>
+    public long AllocatedBytes => _allocatedByFlushes + _sockets.Sum(socket => socket.AllocatedBytes);
 
     private ClusterView View => ClusterView.Unknown.With(Map).With([.. _masters.Select(master => new Shard(master.Shard, master.Epoch, master.Address, []))]);
 
@@ -204,7 +208,9 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         foreach (var socket in _sockets)
             hasWorked |= socket.Deliver();
         hasWorked |= Loop.NeedsFlush;
+        var before = GC.GetAllocatedBytesForCurrentThread();
         Loop.Flush();
+        _allocatedByFlushes += GC.GetAllocatedBytesForCurrentThread() - before;
         foreach (var node in _nodes)
             hasWorked |= node.Work();
         return hasWorked;
