@@ -58,11 +58,11 @@ Task("Long")
     .Does(() => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
 
 Task("Differential")
-    .Description("Random commands and redis.conf files against redis-server; --seeds=N for each group of commands, --files=N.")
+    .Description("Random commands, sessions and redis.conf files against redis-server; --seeds=N for each group of commands, --sessions=N, --files=N.")
     .IsDependentOn("Build")
     .Does(() =>
 {
-    RunEndToEnd("Differential", ("DIFFERENTIAL_SEEDS", Argument("seeds", "20")));
+    RunEndToEnd("Differential", ("DIFFERENTIAL_SEEDS", Argument("seeds", "20")), ("DIFFERENTIAL_SESSIONS", Argument("sessions", "500")));
     RunEndToEnd("RandomRedisConf", ("REDIS_CONF_SEEDS", Argument("files", "200")));
 });
 

@@ -60,6 +60,7 @@ internal sealed class Recovery(RoutedClient client)
     {
         RequestState.Lost => true,
         RequestState.Refused => false,
+        _ when request.Command.Row is null && RouterErrors.SaysNotUnderstood(request.Reply.Span) => false,
         _ => !RouterErrors.SaysNotExecuted(request.Reply.Span) && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 

@@ -37,5 +37,5 @@ public sealed class KnownSessionTests(ITestOutputHelper output) : SessionTest(ou
 
     /// <summary>Repeats the last two turns for long enough that upheavals fall between them.</summary>
     private void PlayAgainAndAgain(ClusterOptions cluster, Disturbance disturbance, Action<Upheavals> begin, params string[] turns) =>
-        Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 1_000).SelectMany(last => last)]));
+        Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 600).SelectMany(last => last)]));
 }

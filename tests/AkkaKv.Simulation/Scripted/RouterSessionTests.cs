@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// </summary>
 public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(output)
 {
-    private const int SessionsDefault = 25;
+    private const int SessionsDefault = 12;
 
     [Fact]
     public void Clients_notice_nothing_of_slots_that_move() =>

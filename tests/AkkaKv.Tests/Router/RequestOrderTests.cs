@@ -32,6 +32,17 @@ public sealed class RequestOrderTests() : RouterTest(shards: 1)
         Assert.Equal(replies, Client.ReadAfter(100));
     }
 
+    [Theory]
+    [InlineData("NONSENSE")]
+    [InlineData("INCR")]
+    public void A_request_that_no_master_understands_is_no_later_write(string mistake)
+    {
+        RefuseUntil(mistake);
+        Client.Send($"SET k 1|{mistake}");
+
+        Assert.Equal("OK|-ERR", Client.ReadAfter(100));
+    }
+
     [Fact]
     public void A_lost_read_is_not_repeated_after_a_later_write()
     {

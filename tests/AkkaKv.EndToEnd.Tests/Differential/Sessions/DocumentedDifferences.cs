@@ -48,7 +48,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>Whether it tracks keys and cannot be told to drop its cache, so that its connection ends with a master.</summary>
+    /// <summary>Whether its connection may end with a master: it cannot be told to drop its cache, or its present user may not repeat its subscriptions.</summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
@@ -105,6 +105,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _isResp3 = isAccepted && request.Name is "HELLO" or "RESET" ? reply!.Value.Kind == RespKind.Map : _isResp3;
         _hasTracked |= isAccepted && Has(request, "TRACKING");
         EndsWithMaster |= _hasTracked && (!_isResp3 || Has(request, "REDIRECT"));
+        EndsWithMaster |= _hasSubscribed && isAccepted && Has(request, "AUTH");
         HasWatched |= request.Name == "WATCH";
         if ((request.Name == "WATCH" ? isAccepted : IsInTransaction) && SlotsOf(request) is [var slot])
         {
