@@ -38,7 +38,7 @@ internal sealed class Rejections(CommandEngine engine)
 
     /// <summary>The arity does not allow so many arguments.</summary>
     public ExecutionResult WrongArgumentCount(ClientSession session, CommandRow row) =>
-        Reject(session, row, $"{(row == engine.ExecRow ? "" : "ERR ")}wrong number of arguments for '{row.FullName}' command");
+        Reject(session, row, $"ERR wrong number of arguments for '{row.FullName}' command");
 
     /// <summary>The command may not run now, for the reason that <paramref name="error"/> gives.</summary>
     public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error)

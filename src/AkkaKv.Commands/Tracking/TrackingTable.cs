@@ -21,7 +21,7 @@ public sealed class TrackingTable
     private readonly SessionRegistry _sessions;
     private readonly Dictionary<byte[], HashSet<long>> _readers = new(ByteKeyComparer.Instance);
     private readonly BroadcastPrefixes _broadcasts = new();
-    private readonly List<byte[]?> _ownKeys = [];
+    private readonly List<(ClientSession Reader, byte[]? Key)> _ownKeys = [];
     private readonly List<byte[]> _surplus = new(DropsPerRound);
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private long _nameBytes;
@@ -158,15 +158,15 @@ public sealed class TrackingTable
     /// <summary>The reply of <see cref="Current"/> is written: it gets the messages that had to wait for that.</summary>
     internal void EndReply()
     {
-        if (Current is not { } current)
+        if (Current is null)
         {
             return;
         }
 
         Current = null;
-        foreach (byte[]? key in _ownKeys)
+        foreach ((ClientSession reader, byte[]? key) in _ownKeys)
         {
-            TrackingMessages.Send(_sessions, current, key is null ? null : [key]);
+            TrackingMessages.Send(_sessions, reader, key is null ? null : [key]);
         }
 
         _ownKeys.Clear();
@@ -210,9 +210,9 @@ public sealed class TrackingTable
 
     private void Tell(ClientSession session, byte[]? key)
     {
-        if (session == Current)
+        if (Current is { } current && (session == current || session.Tracking?.RedirectTo == current.Id))
         {
-            _ownKeys.Add(key);
+            _ownKeys.Add((session, key));
         }
         else
         {

@@ -23,6 +23,18 @@ public sealed class TrackedReadsTests : IDisposable
     }
 
     [Fact]
+    public void A_redirected_invalidation_follows_the_reply_to_the_transaction_of_its_target()
+    {
+        TestClient target = _node.Connect();
+        target.Line("HELLO 3");
+        _node.Line($"CLIENT TRACKING ON REDIRECT {target.Session.Id}");
+        _node.Line("GET key");
+        target.Line("MULTI");
+        target.Line("INCR key");
+        Assert.Equal(["[(integer) 1]", ">[\"invalidate\", [\"key\"]]"], target.DoMany("EXEC").Select(value => value.ToString()));
+    }
+
+    [Fact]
     public void A_subscriber_that_speaks_RESP2_may_redirect_to_itself()
     {
         TestClient caching = _node.Connect();

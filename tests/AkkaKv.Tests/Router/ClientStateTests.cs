@@ -41,6 +41,18 @@ public sealed class ClientStateTests() : RouterTest(shards: 3)
     }
 
     [Fact]
+    public void A_subscriber_stays_when_the_router_reaches_the_master_that_has_just_handed_over()
+    {
+        Client.Ask("SUBSCRIBE news");
+        World[1].Demote();
+        World[1].DropConnections();
+        World.Pass(100);
+        World.Replace(shard: 1);
+
+        Assert.False(Client.IsClosed);
+    }
+
+    [Fact]
     public void A_subscriber_that_the_same_master_has_dropped_is_disconnected()
     {
         Client.Ask("SUBSCRIBE news");

@@ -45,6 +45,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     public bool IsInTransaction { get; private set; }
 
+    /// <summary>Whether a client has named this one in CLIENT TRACKING.</summary>
+    public bool IsRedirectTarget { get; set; }
+
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
@@ -126,7 +129,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
         // Redis 7.0 writes a message that a transaction causes for its own client into the middle of the reply.
-        _ when IsInTransaction && _hasSubscribed && !options.HasNewerCommands && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
+        _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
         // It tells a NOLOOP client of its own scripts' writes.
         { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,

@@ -138,10 +138,15 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             }
 
             client.Rules.Note(request, reply);
+            foreach ((int number, SessionClient each) in _clients)
+            {
+                each.Rules.IsRedirectTarget |= DocumentedDifferences.Has(request, "REDIRECT") && DocumentedDifferences.Has(request, $"@{number}");
+            }
+
             if (options.HasShards && reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true && request.Name is "MGET" or "EXISTS" or "TOUCH")
             {
                 // The shards whose keys the user may read have tracked them.
-                _clients.Values.ToList().ForEach(each => Array.ForEach(request.Arguments, each.Pushes.Allow));
+                _clients.Values.ToList().ForEach(other => Array.ForEach(request.Arguments, other.Pushes.Allow));
             }
         }
 
