@@ -67,13 +67,16 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     /// <summary>The turn ends: what was written for other connections leaves, one send for each.</summary>
     public void End()
     {
-        if (_withOutput.Count > 0)
-            SendOutputs();
+        SendOutputs();
         _duration.End();
     }
 
-    private void SendOutputs()
+    /// <summary>Sends what was written for other connections so far.</summary>
+    public void SendOutputs()
     {
+        if (_withOutput.Count == 0)
+            return;
+
         // Who waited for a pop is answered by another client's turn, and loses the element if its removal is lost.
         var isAfterWrite = Commits.HasWrittenSince(_placeAtBegin);
         foreach (var connection in _withOutput)

@@ -374,6 +374,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
                     return;
             }
         }
+
+        // After the reply, a router's client may publish at another shard. That message must not overtake these.
+        if (session.Router is not null && !_sendsAtEnd)
+            turn.SendOutputs();
         if (turn.MayAnswer())
             EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
         else
