@@ -39,7 +39,6 @@ public sealed class CommandEngine : IDisposable
         PubSub = new PubSubHub(IsForeign);
         Random = new RandomSequence(randomSeed);
         Closing = new SessionClosing(this);
-        Routers = new RouterSessions(this);
         Housekeeping = new Housekeeping(this);
         KeyChanges = new KeyChanges(this);
         Events = new HostEvents(this);
@@ -50,6 +49,7 @@ public sealed class CommandEngine : IDisposable
         settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;
+        Routers = new RouterSessions(this);
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
         Propagation = new Propagation(stream, replication, areRenamed: settings.Commands != Table);

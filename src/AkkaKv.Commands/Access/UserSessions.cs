@@ -113,6 +113,7 @@ internal static class UserSessions
             users.Add(access.NewDefault());
         }
 
+        engine.Routers.UsersChanged();
         AclUser[] gone = [.. access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
         foreach (AclUser user in gone)
         {

@@ -19,6 +19,9 @@ public sealed class SettingsWait : ISessionHost
     /// <summary>A master that did not wait goes on asking for this long: it may have replaced a lost shard, or have forgotten the settings in a restart.</summary>
     private const long AskOnMs = 5_000;
 
+    /// <summary>The same while other shards have slots. A node that was killed reaches them only when it is a member again, which can take long.</summary>
+    private const long AskOthersMs = 300_000;
+
     private bool _isReceived;
     private bool? _wasOpen;
     private long? _streamsSince;
@@ -49,7 +52,8 @@ public sealed class SettingsWait : ISessionHost
         }
 
         _overSince ??= IsOn ? null : now;
-        return !_isReceived && !(now - _overSince >= AskOnMs);
+        bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
+        return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
     }
 
     /// <summary>A master has answered with the requests that make its users and settings. What this node's own stream has set meanwhile is at least as new, and stays.</summary>
@@ -117,7 +121,7 @@ public sealed class SettingsWait : ISessionHost
         _wasOpen = false;
         foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true } && one.Account == engine.Access.Default).ToList())
         {
-            engine.Closing.Abort(session, "it connected before this node knew the cluster's users");
+            engine.Closing.Dismiss(session, "it connected before this node knew the cluster's users");
         }
     }
 }

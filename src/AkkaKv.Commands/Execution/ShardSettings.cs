@@ -33,6 +33,11 @@ internal sealed class ShardSettings(CommandEngine engine)
     {
         foreach ((string name, string value) in values)
         {
+            if (name.Equals("requirepass", StringComparison.OrdinalIgnoreCase))
+            {
+                engine.Routers.UsersChanged();
+            }
+
             if (IsForShard(by))
             {
                 _parameters[name] = value;
@@ -52,6 +57,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     /// <summary>ACL SETUSER has changed a user.</summary>
     public void Changed(ClientSession by, AclUser user)
     {
+        engine.Routers.UsersChanged();
         if (!IsForShard(by))
         {
             return;

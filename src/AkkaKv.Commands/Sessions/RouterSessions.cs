@@ -9,6 +9,7 @@ public sealed class RouterSessions(CommandEngine engine)
     private readonly HashSet<long> _dismissed = [];
     private readonly Queue<long> _dismissedInOrder = new();
     private readonly Dictionary<string, long> _removedUsersAtMs = new(StringComparer.Ordinal);
+    private long _usersChangedAtMs = engine.Server.TimestampNanoseconds / 1_000_000;
 
     private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
 
@@ -31,6 +32,11 @@ public sealed class RouterSessions(CommandEngine engine)
     }
 
     internal bool WasDismissed(long clientId) => _dismissed.Contains(clientId);
+
+    internal void UsersChanged() => _usersChangedAtMs = MonotonicMs;
+
+    /// <summary>Also true if this node has started since.</summary>
+    internal bool HaveUsersChangedWithin(long ageMs) => MonotonicMs - _usersChangedAtMs <= ageMs;
 
     internal void UserRemoved(string name) => _removedUsersAtMs[name] = MonotonicMs;
 

@@ -32,8 +32,8 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool HasRoomOnShared => client.Lanes.InFlight < _window;
 
-    /// <summary>A client that does not read its replies is read on, as by Redis: many libraries send a whole pipeline first.</summary>
-    public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0;
+    /// <summary>A client that does not read its replies is read on, as by Redis: many libraries send a whole pipeline first. So is one that is blocked, which may have gone.</summary>
+    public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
     private RouterLoop Loop => client.Loop;
 

@@ -29,6 +29,9 @@ internal sealed class ClientState
     /// <summary>The user's name; null if it is not known or the client has not logged in.</summary>
     public string? User { get; private set; }
 
+    /// <summary>Whether the master that let the client in asks for that user's password.</summary>
+    public bool HasPassword { get; private set; }
+
     public long LoggedInAtMs { get; private set; }
 
     /// <summary>How many requests may have changed the user.</summary>
@@ -72,7 +75,7 @@ internal sealed class ClientState
 
     /// <summary>Null if the client needs connections of its own.</summary>
     public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking ? null
-        : new SharedIdentity(User, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
+        : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that repeat the state, but for the login and the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
@@ -81,7 +84,7 @@ internal sealed class ClientState
     public IEnumerable<OwnedArguments> Subscriptions =>
         _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => Words.Of([kind.Second, .. kind.First]));
 
-    public void SetUser(string? user, long nowMs) => (IsUserKnown, User, LoggedInAtMs, _identity) = (true, user, nowMs, null);
+    public void SetUser(string? user, bool hasPassword, long nowMs) => (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
     /// <summary>The client's master does not say who the client is.</summary>
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);

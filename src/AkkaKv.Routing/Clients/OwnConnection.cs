@@ -87,7 +87,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
         {
             // A slow master may name the user of before a login that another has accepted since.
             if (logins == Client.State.LoginCount)
-                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply.Bytes), Loop.NowMs);
+                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
             then();
         });
     }
@@ -95,7 +95,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     public void RepeatLogin()
     {
         if (IsTrusted && Client.State.User is { } user)
-            Require(Words.Routed("USER", user, Words.Number(Loop.NowMs - Client.State.LoggedInAtMs)));
+            Require(Words.LogIn(user, Client.State.HasPassword, Loop.NowMs - Client.State.LoggedInAtMs));
         else if (Client.State.Auth is { } auth)
             Require(auth);
     }

@@ -1,13 +1,15 @@
+using AkkaKv.Protocol;
 using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
 /// <summary>All that a plain request depends on. Clients for which it is equal can share a connection.</summary>
 /// <param name="User">The user's name.</param>
+/// <param name="HasPassword">Whether the login needed a password.</param>
 /// <param name="IsResp3">The protocol.</param>
 /// <param name="Database">The argument of SELECT.</param>
 /// <param name="IsNoTouch">CLIENT NO-TOUCH.</param>
-internal sealed record SharedIdentity(string User, bool IsResp3, string Database, bool IsNoTouch);
+internal sealed record SharedIdentity(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
 /// <summary>
 /// Carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on a connection of its own. Reads and writes have separate ones,
@@ -37,7 +39,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
             return;
         }
 
-        Require("USER", identity.User, "0");
+        Require(Words.LogIn(identity.User, identity.HasPassword, ageMs: 0));
         Require("DO", "HELLO", identity.IsResp3 ? "3" : "2");
         Require("DO", "SELECT", identity.Database);
         if (identity.IsNoTouch)
@@ -52,7 +54,9 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
         Shard.WakeWaiters();
     }
 
-    private void Require(params string[] words) => Ask(Words.Routed(words).View, reply =>
+    private void Require(params string[] words) => Require(Words.Routed(words));
+
+    private void Require(OwnedArguments request) => Ask(request.View, reply =>
     {
         if (reply.IsError)
             Close();

@@ -15,6 +15,9 @@ internal static class Words
     /// <summary>A form of CLIENT ROUTED that wraps another request.</summary>
     public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
 
+    /// <summary>Logs a connection in as a user whom another master has accepted that long ago.</summary>
+    public static OwnedArguments LogIn(string user, bool hasPassword, long ageMs) => Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
+
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     public static string Text(this in Arguments request, int index) => Encoding.Latin1.GetString(request[index]);

@@ -68,6 +68,20 @@ public sealed class ClientEndTests() : RouterTest(shards: 3)
     }
 
     [Fact]
+    public void A_blocked_client_that_goes_away_behind_a_long_pipeline_takes_no_element()
+    {
+        var gone = World.Connect();
+        gone.Send("BLPOP jobs 0");
+        for (var i = 0; i < 40; i++)
+            gone.Send($"SET a {new string('x', 50_000)}");
+
+        gone.Socket.HasEnded = true;
+        World.Pass(100);
+
+        Assert.Equal("1|1|0", Client.Ask("RPUSH jobs first|LLEN jobs|EXISTS a"));
+    }
+
+    [Fact]
     public void A_subscriber_that_does_not_read_is_disconnected_at_its_limit()
     {
         Client.Ask("CONFIG SET client-output-buffer-limit 'pubsub 100kb 0 0'|SUBSCRIBE news");

@@ -21,7 +21,7 @@ internal static class TrustedRouterCommands
     public static bool TryRun(CommandContext context, RouterLink link)
     {
         int count = context.Args.Count - FirstArgument;
-        if (count == 2 && context.IsWord(2, "USER"u8))
+        if (count == 3 && context.IsWord(2, "USER"u8))
         {
             LogIn(context);
         }
@@ -62,7 +62,7 @@ internal static class TrustedRouterCommands
         return true;
     }
 
-    /// <summary>USER name age-ms: the client logged in that long ago. As in Redis, a later change of the password does not concern it.</summary>
+    /// <summary>USER name age-ms PASSWORD|NOPASS: the client logged in that long ago. As in Redis, a later change of the password does not concern it.</summary>
     private static void LogIn(CommandContext context)
     {
         string name = AclText.Of(context.Args[FirstArgument]);
@@ -71,7 +71,10 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        if (context.Engine.Access.Find(name) is not { } user || context.Engine.Routers.WasRemovedWithin(name, ageMs))
+        // A shard that has lost its passwords in a restart lets anybody in, which must not open the others.
+        RouterSessions routers = context.Engine.Routers;
+        bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
+        if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
         {
             context.Reply.Error(ErrorText.WrongPass);
             return;
@@ -81,7 +84,7 @@ internal static class TrustedRouterCommands
         context.Reply.Ok();
     }
 
-    /// <summary>WHOAMI: the user's name, or null before a login.</summary>
+    /// <summary>WHOAMI: the user's name and whether it has a password, or null before a login.</summary>
     private static void TellUser(CommandContext context)
     {
         if (IsWaitingForUsers(context))
@@ -95,7 +98,9 @@ internal static class TrustedRouterCommands
         }
         else
         {
+            context.Reply.Array(2);
             context.Reply.Bulk(AclText.Bytes(context.Session.User));
+            context.Reply.Integer(context.Session.Account is { NeedsNoPassword: false } ? 1 : 0);
         }
     }
 

@@ -1,0 +1,40 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A shard whose only node restarts has lost what was set through the router. The keys <c>hello</c> and <c>key</c> are in the first and the second shard.</summary>
+public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
+
+    [Fact]
+    public void It_fetches_the_users_also_if_it_reaches_the_other_shard_late()
+    {
+        Start(TwoNodes);
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
+        Links.Rule[] cut = [new(Node(1).Address, Node(2).Address, Topology.ClusterPort, Links.Passage.Dropped)];
+
+        Kill(Node(1));
+        World.Run(10_000);
+        World.Fabric.Add(cut);
+        Restart(Node(1));
+        World.Run(20_000);
+        World.Fabric.Remove(cut);
+
+        AwaitReply("OK", Node(1), "AUTH", "worker", "secret");
+    }
+
+    [Fact]
+    public void A_client_that_it_lets_in_without_a_password_gets_nothing_from_the_other_shard()
+    {
+        Start(TwoNodes);
+        Assert.Equal("OK", Ask(Router, "SET", "key", "protected"));
+        Assert.Equal("OK", Ask(Node(2), "CONFIG", "SET", "requirepass", "secret"));
+        World.Run(1_000);
+
+        // Clients take turns in their homes.
+        for (var client = 0; client < 4; client++)
+            Assert.NotEqual("protected", Ask(Router, "GET", "key"));
+    }
+}
