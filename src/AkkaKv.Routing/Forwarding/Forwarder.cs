@@ -151,14 +151,14 @@ internal sealed class Forwarder
         return isSent;
     }
 
-    private bool RunsAlone(Request request) => request.Transaction is not null
-        ? request.Command.Action == RouterAction.Discard
+    private bool RunsAlone(Request request) => request.Transaction is { } transaction
+        ? request.Command.Action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null)
         : request.Blocks || (request.Command.Rule.To == RouteTo.Router ? request.Command.Action != RouterAction.Caching
             : request.Command.Action is RouterAction.Replication or RouterAction.FlushScripts || (request.Command.Rule.To != RouteTo.SplitKeys && FanOut.Applies(request)));
 
     /// <summary>Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still served.</summary>
-    private bool IsBarrier(Request request) => request.Transaction is { } transaction
-        ? request.IsQueued ? request.TransactionOffset == 0 && !Transactions.MayPipeline : transaction.StateChanges is not null
+    private bool IsBarrier(Request request) => request.Transaction is not null
+        ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
     /// <summary>A slot's new owner may refuse this request and, having heard of the move meanwhile, execute the next. Then this one could not be repeated.</summary>

@@ -14,6 +14,19 @@ public sealed class SeveralShardsTests() : RouterTest(shards: 3)
     public void A_pipeline_gets_the_replies_of_one_server(string pipeline, string replies) => Assert.Equal(replies, Client.Ask(pipeline));
 
     [Fact]
+    public void A_request_behind_a_transaction_that_changes_the_state_does_not_follow_an_earlier_one_on_its_shared_connection()
+    {
+        Client.Ask("SET c first|GET c");
+        Client.Ask("GET c");
+        World[1].HoldsReplies = true;
+        Client.Send("GET c|MULTI|SELECT 3|EXEC|GET c");
+
+        World[1].HoldsReplies = false;
+
+        Assert.Equal("first|OK|QUEUED|[OK]|nil", Client.Read());
+    }
+
+    [Fact]
     public void Replies_wait_for_those_of_a_slow_shard_but_not_for_later_ones()
     {
         Client.Ask("MSET a 1 b 2 c 3");
