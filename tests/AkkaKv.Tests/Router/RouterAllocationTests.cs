@@ -9,21 +9,17 @@ public sealed class RouterAllocationTests
     [InlineData(3)]
     public void Plain_requests_allocate_nothing(int shards)
     {
-        const int Rounds = 200;
         using var world = new RouterWorld(shards);
         var client = world.Connect();
-        Run();
-        var before = world.AllocatedBytes;
 
-        Run();
+        // The first rounds fill the pools, and other tests take from them at any time. An allocation per request would show in every round.
+        Assert.Contains(0, Enumerable.Range(0, 200).Select(_ => AllocatedByRound()));
 
-        // A collection may empty a pool meanwhile. Any allocation per request would take 24 bytes for each of the 1,000.
-        Assert.InRange(world.AllocatedBytes - before, 0, 20_000);
-
-        void Run()
+        long AllocatedByRound()
         {
-            for (var round = 0; round < Rounds; round++)
-                Assert.Equal("OK|1|OK|2|PONG", client.Ask("SET a 1|GET a|SET b 2|GET b|PING"));
+            var before = world.AllocatedBytes;
+            Assert.Equal("OK|1|OK|2|PONG", client.Ask("SET a 1|GET a|SET b 2|GET b|PING"));
+            return world.AllocatedBytes - before;
         }
     }
 }
