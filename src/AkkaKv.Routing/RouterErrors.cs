@@ -17,7 +17,7 @@ internal static class RouterErrors
 {
     private static readonly byte[][] CodesOfNotExecuted =
     [
-        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ').Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
+        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOPERM NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ').Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
     ];
 
     public static RouterError UnknownOutcome { get; } =
@@ -73,7 +73,7 @@ internal static class RouterErrors
 
     /// <summary>Whether a master has refused a request that the router has no row for. From a script, the same words could follow a write.</summary>
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8) || error.StartsWith("-NOPERM "u8);
+        error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 
     /// <summary>Whether the slot is another shard's.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

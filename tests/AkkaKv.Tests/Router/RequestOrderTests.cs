@@ -44,6 +44,16 @@ public sealed class RequestOrderTests() : RouterTest(shards: 1)
     }
 
     [Fact]
+    public void A_write_that_the_user_may_not_send_is_no_later_write()
+    {
+        World.Configure("ACL SETUSER default -incr");
+        RefuseUntil("INCR k");
+        Client.Send("SET k 1|INCR k");
+
+        Assert.Equal("OK|-NOPERM", Client.ReadAfter(100));
+    }
+
+    [Fact]
     public void A_lost_read_is_not_repeated_after_a_later_write()
     {
         SendUnanswered("GET data|DEL lock");
