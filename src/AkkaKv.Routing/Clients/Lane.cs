@@ -14,6 +14,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     private long _reconnectAtMs = long.MinValue;
     private string? _refusal;
     private bool _isResubscribing;
+    private bool _isAtReplica;
 
     /// <summary>The master process with which the last ready connection was lost; empty if it gave no run id.</summary>
     private string? _lostRunId;
@@ -130,6 +131,8 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     public void OnTrusted(OwnConnection connection, bool wasDismissed, bool isReplica)
     {
+        _isAtReplica = isReplica;
+
         // The same master went on without the client, which has missed messages and must find out. One that is a replica now has closed the connection for its handover.
         if (wasDismissed)
             client.Dismiss(null);
@@ -139,6 +142,9 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     public void OnReady(OwnConnection connection)
     {
+        // Requests have not waited for this subscriber, which may have missed their messages.
+        if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
+            client.Dismiss(RouterErrorKind.StateLost);
         SetResubscribing(false);
         if (_lostRunId is not null)
             client.Notices.FlushCache();

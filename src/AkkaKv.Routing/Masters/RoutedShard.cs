@@ -61,8 +61,11 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
 
+    /// <summary>Whether the master is so new that requests wait for the subscribers.</summary>
+    public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
+
     /// <summary>False while requests are held for a successor, or for subscribers that would miss their messages.</summary>
-    public bool TakesRequests => !IsHandingOver && (loop.NowMs >= _resubscribeUntilMs || !loop.Common.IsResubscribing);
+    public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
     {

@@ -21,6 +21,8 @@ internal static class InfoSum
 
     public static string Of(IReadOnlyList<string> texts)
     {
+        if (texts[0].Length == 0)
+            return "";
         var fields = texts.Select(Fields).ToArray();
         var text = new StringBuilder();
         foreach (var line in texts[0].TrimEnd().Split("\r\n"))

@@ -81,6 +81,21 @@ public sealed class ClientEndTests() : RouterTest(shards: 3)
         Assert.Equal("1|1|0", Client.Ask("RPUSH jobs first|LLEN jobs|EXISTS a"));
     }
 
+    [Theory]
+    [InlineData(500, false)]
+    [InlineData(1_500, true)]
+    public void A_subscriber_that_reaches_the_next_master_after_requests_went_on_is_disconnected(long delayMs, bool isClosed)
+    {
+        Client.Ask("SUBSCRIBE news");
+        var next = World.Replace(prepare: master => master.IsFrozen = true);
+        World.Pass(delayMs);
+
+        next.IsFrozen = false;
+        World.Pass(300);
+
+        Assert.Equal(isClosed, Client.IsClosed);
+    }
+
     [Fact]
     public void A_subscriber_that_does_not_read_is_disconnected_at_its_limit()
     {
