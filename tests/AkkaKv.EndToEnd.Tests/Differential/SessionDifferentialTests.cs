@@ -78,13 +78,13 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
             (SessionDifference? difference, List<SessionStep> played, int sent) = Play(SessionGenerator.Draw(seed, options), Patience);
             Assert.False(redis.HasEnded, $"redis-server has ended in session {seed}:\n{SessionStep.Print(played)}");
             (sessions, requests) = (sessions + 1, requests + sent);
-            if (difference is not null && !failures.ContainsKey(difference.Kind))
+            if (difference is { IsDocumented: false } && !failures.ContainsKey(difference.Kind))
             {
                 List<SessionStep> shortest = Shrinker.Shrink(played, steps =>
                 {
                     SessionDifference? again = Play(steps, PatienceWhileShrinking).Difference;
-                    difference = again?.Kind == difference.Kind ? again : difference;
-                    return again?.Kind == difference.Kind;
+                    difference = again is { IsDocumented: false } && again.Kind == difference.Kind ? again : difference;
+                    return ReferenceEquals(again, difference);
                 });
                 failures[difference.Kind] = $"Session {seed}: {difference.Text}\nShortest failing session:\n{SessionStep.Print(shortest)}";
                 output.WriteLine(failures[difference.Kind]);

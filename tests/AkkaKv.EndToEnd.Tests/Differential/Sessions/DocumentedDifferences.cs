@@ -48,6 +48,9 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether a client has named this one in CLIENT TRACKING.</summary>
     public bool IsRedirectTarget { get; set; }
 
+    /// <summary>Whether a request ever got NOAUTH.</summary>
+    public bool WasToldToLogIn { get; private set; }
+
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
@@ -109,6 +112,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _hasTracked |= isAccepted && Has(request, "TRACKING");
         EndsWithMaster |= _hasTracked && (!_isResp3 || Has(request, "REDIRECT"));
         EndsWithMaster |= _hasSubscribed && isAccepted && Has(request, "AUTH");
+        WasToldToLogIn |= reply?.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) == true;
         HasWatched |= request.Name == "WATCH";
         if ((request.Name == "WATCH" ? isAccepted : IsInTransaction) && SlotsOf(request) is [var slot])
         {

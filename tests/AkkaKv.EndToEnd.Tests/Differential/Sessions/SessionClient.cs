@@ -113,6 +113,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
     private bool IsDocumented(Request? request, Frame reply) =>
         (options.Disturbance != Disturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
+        || (options.HasRouter && Rules.WasToldToLogIn && single.HasLostPassword && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
         || (options.Disturbance == Disturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
         || (options.Disturbance == Disturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
 

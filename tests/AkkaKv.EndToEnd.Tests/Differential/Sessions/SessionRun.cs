@@ -138,6 +138,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             }
 
             client.Rules.Note(request, reply);
+            _single.HasLostPassword |= DocumentedDifferences.Has(request, "requirepass") && request.Arguments[^1].Length == 0;
             foreach ((int number, SessionClient each) in _clients)
             {
                 each.Rules.IsRedirectTarget |= DocumentedDifferences.Has(request, "REDIRECT") && DocumentedDifferences.Has(request, $"@{number}");

@@ -21,6 +21,9 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
 
     public ClientIds Ids { get; } = new();
 
+    /// <summary>Whether a client has removed the default user's password.</summary>
+    public bool HasLostPassword { get; set; }
+
     public SessionConnection Observer { get; } = new(server);
 
     /// <summary>Undoes what earlier sessions did. Returns the reply that tells of a failure, if any.</summary>
