@@ -43,7 +43,7 @@ public sealed record RouterSettings
     public long MaxBytes { get; init; } = 4L << 30;
 
     /// <summary>How long a router that is told to stop waits for its clients' requests.</summary>
-    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(8);
 
     internal static RouterSettings Read(SettingsReader reader)
     {

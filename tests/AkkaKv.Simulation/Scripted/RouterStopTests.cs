@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>A router that gets SIGTERM answers what it has sent to a master, and closes each connection between requests.</summary>
 public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(output)
 {
-    private const long DrainTimeoutMs = 10_000;
+    private const long DrainTimeoutMs = 8_000;
     private const long TimeoutMs = 60_000;
 
     private Host OtherRouter => World.Hosts.Last(host => host.HasRouter);
