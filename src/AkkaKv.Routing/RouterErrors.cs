@@ -75,6 +75,9 @@ internal static class RouterErrors
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
         error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 
+    /// <summary>Whether the error stands in place of any other reply. A master that loses its quorum or its disk replaces all replies that it holds.</summary>
+    public static bool HidesReply(ReadOnlySpan<byte> error) => error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
+
     /// <summary>Whether the slot is another shard's.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
@@ -85,5 +88,5 @@ internal static class RouterErrors
         || error.StartsWith("-TRYAGAIN This slot has just come "u8) || error.StartsWith("-TRYAGAIN This node has not heard "u8);
 
     /// <summary>Whether the same request may succeed in a moment.</summary>
-    public static bool IsTransient(string error) => error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN";
+    public static bool IsTransient(string error) => error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN" or "UNKNOWNOUTCOME" or "MISCONF";
 }

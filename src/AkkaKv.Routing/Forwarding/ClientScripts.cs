@@ -51,6 +51,6 @@ internal sealed class ClientScripts(RoutedClient client)
 
     /// <summary>Masters take the router's scripts unchecked, so a user who may only run EVALSHA must not be able to bring one.</summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
-        reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || reply.StartsWith("-UNKNOWNOUTCOME "u8) || reply.StartsWith("-ERR unknown "u8)
+        reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);
 }

@@ -134,6 +134,9 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
+    private static bool ConcernsConnection(Request request) =>
+        request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RouteTo.Router;
+
     private void Push(ReadOnlySpan<byte> message, Request? behind)
     {
         if (client.IsGone)
@@ -166,6 +169,16 @@ internal sealed class ReplyHandler(RoutedClient client)
         {
             request.State = RequestState.Refused;
             client.Forwarder.NeedsRecovery = true;
+            return;
+        }
+
+        // The router no longer knows what state the connection is in.
+        if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
+        {
+            request.State = RequestState.Lost;
+            Queue.ClearReply(request);
+            client.Forwarder.NeedsRecovery = true;
+            own.Close();
             return;
         }
 

@@ -83,8 +83,7 @@ internal static class ReplyMerge
     private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
 
     /// <summary>Whether a shard says that it has executed nothing.</summary>
-    private static bool IsRefusal(ByteBuffer reply) =>
-        IsError(reply) && !reply.Span.StartsWith("-UNKNOWNOUTCOME"u8) && !reply.Span.StartsWith("-MISCONF The command was executed"u8);
+    private static bool IsRefusal(ByteBuffer reply) => IsError(reply) && !RouterErrors.HidesReply(reply.Span);
 
     /// <summary>The error for a change that took effect at a shard, or may have. It quotes a refusal without the sentence that nothing was executed.</summary>
     private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)

@@ -68,6 +68,26 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
     }
 
     [Fact]
+    public void A_transaction_stays_one_when_the_reply_to_its_MULTI_is_held_with_an_unconfirmed_write()
+    {
+        Start(new() { DownAfterMs = 10_000, DataTuning = ["replication.quorum.reply-timeout=1s"] });
+        var (client, replicas, replies) = (Connect(Router), Replicas, new List<string?>());
+        Assert.Equal("PONG", Ask(client, "PING"));
+
+        // A script takes the client's own connection, as MULTI does.
+        Pause(replicas);
+        client.Send([["EVAL", "return redis.call('SET', 'key', 1)", "0"], ["MULTI"]], 30_000, (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));
+        Await("the replies", () => replies.Count > 0);
+        Resume(replicas);
+        AwaitOrder();
+
+        Assert.Equal(["UNKNOWNOUTCOME", "OK"], replies);
+        Assert.Equal("QUEUED", Ask(client, "INCR", "counter"));
+        Assert.Equal("OK", Ask(client, "DISCARD"));
+        Assert.Equal("0", Ask(client, "EXISTS", "counter"));
+    }
+
+    [Fact]
     public void A_removed_member_starts_again_and_can_be_put_back()
     {
         Start(new() { NodesPerShard = 5 });
