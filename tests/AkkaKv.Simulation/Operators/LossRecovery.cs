@@ -81,10 +81,10 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
     }
 
-    /// <summary>A shard without a majority needs empty nodes at the addresses of the members that were stopped for good.</summary>
+    /// <summary>A shard without a majority needs empty nodes at the addresses of the members that were stopped for good. Its last node may be one that waits to leave.</summary>
     private void ReplaceMissingMembers()
     {
-        foreach (var quorum in world.DataHosts.Select(node => world.Monitoring.InfoOf(node)?.Quorum).OfType<QuorumReport>().ToList())
+        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum).OfType<QuorumReport>().ToList())
         {
             var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
             if (world.Options.Layout == Layout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
