@@ -176,7 +176,7 @@ public sealed class AofTests
             File.WriteAllBytes(path, [.. whole, .. Encoding.Latin1.GetBytes(rest)]);
             await node.RestartAsync();
             Assert.Equal("value", (await node.CallAsync("GET", "key")).Text);
-            Assert.Contains($"bytes from offset {whole.Length} on are cut off", node.Process.Output);
+            await node.Process.LineAsync($"bytes from offset {whole.Length} on are cut off");
             node.Process.Kill();
             await node.Process.EndAsync();
             Assert.Equal(whole, File.ReadAllBytes(path));
