@@ -10,6 +10,9 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     private const long DayMs = 24 * 3600 * 1000;
 
+    /// <summary>How long after its client gave up a request may still run: a router parks it for up to 5 s, and a connection stalls for as long.</summary>
+    private const long LateMaxMs = 10_000;
+
     private long _lossAllowedUntilMs = -1;
     private long _lastNumber;
     private int _turnsRunning;
@@ -35,7 +38,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public long LastAcknowledgedMs { get; private set; }
 
-    /// <summary>By this true time all short TTLs have ended at every node, unless a request is executed late.</summary>
+    /// <summary>By this true time all short TTLs have ended at every node.</summary>
     public long ExpiriesEndMs { get; private set; }
 
     /// <summary>The most by which two nodes disagree about a deadline, with a margin for rounding.</summary>
@@ -58,7 +61,8 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     /// <summary>Whether a state that a key had at this true time or later may have been lost by now.</summary>
     public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
 
-    public void NoteShortTtl(long ttlMs) => ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + ttlMs + ClockMarginMs);
+    public void NoteShortTtl(Answer write, long ttlMs) =>
+        ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + (write.Outcome == Outcome.Unknown ? LateMaxMs : 0) + ttlMs + ClockMarginMs);
 
     public void Count(Answer answer)
     {

@@ -30,7 +30,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
     public bool Check(Answer answer)
     {
         if (answer.Request.IsWrite)
-            context.NoteShortTtl(ttlMs);
+            context.NoteShortTtl(answer, ttlMs);
         HasUnknownWrite |= answer is { Outcome: Outcome.Unknown, Request.IsWrite: true };
         if (answer.Outcome != Outcome.Executed)
             return false;

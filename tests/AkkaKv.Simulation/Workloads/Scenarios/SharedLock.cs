@@ -39,7 +39,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         var token = $"token{context.NextNumber()}";
         client.Send(Request.Write("SET", _key, token, "NX", "PX", $"{_ttlMs}"), grant =>
         {
-            context.NoteShortTtl(_ttlMs);
+            context.NoteShortTtl(grant, _ttlMs);
             if (grant.Outcome != Outcome.Executed || grant.Result.IsNull)
             {
                 next();
