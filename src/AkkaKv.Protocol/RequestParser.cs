@@ -71,6 +71,9 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
+    /// <summary>The host has read the pending request itself. Unlike <see cref="Reset"/>, this keeps the memory for the next.</summary>
+    public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
+
     /// <summary>Forgets a pending request.</summary>
     public void Reset()
     {

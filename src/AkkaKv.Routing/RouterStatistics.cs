@@ -73,10 +73,10 @@ public sealed class RouterStatistics
 
     internal void Count(RouterErrorKind kind) => _errors[(int)kind]++;
 
-    internal void RecordLatency(long nanoseconds)
+    internal void RecordLatency(long nanoseconds, int count)
     {
-        _latencies[Math.Min(BoundedBuckets, 64 - BitOperations.LeadingZeroCount((ulong)nanoseconds >> FirstBoundShift))]++;
-        LatencySumNanoseconds += nanoseconds;
+        _latencies[Math.Min(BoundedBuckets, 64 - BitOperations.LeadingZeroCount((ulong)nanoseconds >> FirstBoundShift))] += count;
+        LatencySumNanoseconds += nanoseconds * count;
     }
 
     internal void AddCountersTo(RouterStatistics sum)

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
@@ -11,7 +12,9 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>A larger request or reply would keep the others on a shared connection waiting.</summary>
     public const int SharedBytesMax = 32 * 1024;
 
-    private const int WindowMin = 16;
+    /// <summary>The requests that any client may have on shared connections.</summary>
+    public const int WindowMin = 16;
+
     private const int WindowMax = 256;
 
     /// <summary>How many small replies in a row it takes to share again.</summary>
@@ -30,8 +33,6 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool MayShare => _smallRepliesDue == 0;
 
-    public bool HasRoomOnShared => client.Lanes.InFlight < _window;
-
     /// <summary>A client that does not read its replies is read on, as by Redis: many libraries send a whole pipeline first. So is one that is blocked, which may have gone.</summary>
     public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
@@ -44,14 +45,17 @@ internal sealed class ClientLimits(RoutedClient client)
             largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "it holds the most, and all clients together hold more than akkakv.router.max-bytes");
     }
 
-    public void OnReply(int length)
+    public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;
+
+    /// <summary>A request was answered, or a group whose longest reply has this length.</summary>
+    public void OnReply(int length, int count)
     {
         if (length > SharedBytesMax)
             (_window, _smallRepliesDue) = (WindowMin, SmallRepliesToShare);
         else if (_smallRepliesDue > 0)
-            _smallRepliesDue--;
-        else if (_window < WindowMax)
-            _window++;
+            _smallRepliesDue = Math.Max(0, _smallRepliesDue - count);
+        else
+            _window = Math.Min(WindowMax, _window + count);
     }
 
     /// <summary>Whether a connection's replies are better left at its master. Replies that are smaller than their requests are always read, since that frees memory.</summary>

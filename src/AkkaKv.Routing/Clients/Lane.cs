@@ -50,10 +50,10 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     private RouterLoop Loop => shard.Loop;
 
     /// <summary>Whether requests in flight, the client's or those that repeat its state, keep the next one from being sent. Their replies end that.</summary>
-    public bool MustDrain(bool mayShare, bool writes) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
+    public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
-        SharedConnection shared => !mayShare || (writes && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared,
+        SharedConnection shared => !mayShare || (request.Command.MayWrite && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared(request),
         _ => false,
     });
 
@@ -97,18 +97,18 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     public void OnSent(MasterConnection connection, Request request)
     {
         (Current, WaitingSinceMs, request.Lane, request.State) = (connection, null, this, RequestState.Sent);
-        InFlight++;
-        client.Lanes.InFlight++;
+        InFlight += request.Count;
+        client.Lanes.InFlight += request.Count;
         if (connection is SharedConnection shared)
             shared.UsedAtMs = Loop.NowMs;
         connection.Await(request);
     }
 
     /// <summary>A request was answered or lost.</summary>
-    public void OnSettled()
+    public void OnSettled(Request request)
     {
-        InFlight--;
-        client.Lanes.InFlight--;
+        InFlight -= request.Count;
+        client.Lanes.InFlight -= request.Count;
     }
 
     /// <summary>A master has executed a write, for which WAIT may ask.</summary>

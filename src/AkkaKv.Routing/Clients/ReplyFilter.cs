@@ -9,6 +9,9 @@ internal sealed class ReplyFilter
     private bool _isOff;
     private bool _skipsNext;
 
+    /// <summary>Whether the client is to see all replies from now on.</summary>
+    public bool PassesAll => !_isOff && !_skipsNext;
+
     /// <summary>Takes the command itself. Returns its reply; empty for none.</summary>
     public ReadOnlySpan<byte> Obey(in Arguments request)
     {

@@ -26,7 +26,26 @@ internal sealed class RequestQueue(RequestPool pool)
             Tail.Next = request;
         Tail = request;
         NextToSend ??= request;
-        RequestBytes += request.Bytes.Length + Request.Overhead;
+        RequestBytes += request.HeldBytes;
+    }
+
+    /// <summary>Makes a <see cref="RequestGroup"/> its first member, and puts the others behind it in the same state. A single request stays as it is.</summary>
+    public void Split(Request group)
+    {
+        if (group.Count == 1)
+            return;
+        var (members, last, behind) = (pool.ParseAll(group), group, group.Next);
+        for (var i = 1; i < members.Count; i++)
+        {
+            last = last.Next = pool.Take(members[i], hasSlots: false);
+            (last.State, last.Lane, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.Lane, group.IsPlanned, group.FramesLeft, group.ArrivedAtNanoseconds);
+        }
+
+        last.Next = behind;
+        if (Tail == group)
+            Tail = last;
+        (group.Command, group.Count) = (RoutedCommand.Of(members[0]), 1);
+        group.Bytes.Truncate(members[0].Raw.Length);
     }
 
     public void RemoveHead()
@@ -91,13 +110,13 @@ internal sealed class RequestQueue(RequestPool pool)
     {
         var count = 0;
         for (var request = NextToSend; request is not null; request = request.Next)
-            count += request.State == RequestState.Unsent ? 1 : 0;
+            count += request.State == RequestState.Unsent ? request.Count : 0;
         return count;
     }
 
     private void Release(Request request)
     {
-        RequestBytes -= request.Bytes.Length + Request.Overhead;
+        RequestBytes -= request.HeldBytes;
         ReplyBytes -= request.Reply.Length;
         if (request.Details is { } details)
         {

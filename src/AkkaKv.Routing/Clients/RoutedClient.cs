@@ -100,8 +100,10 @@ internal sealed class RoutedClient : RouterEndpoint
         _parser.Unauthenticated = State.MustLogIn || IsLoginPending;
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
-        var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
+        if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
+            start += TakeGroups(buffer.AsSpan(start..end));
+        var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
         for (var i = 0; i < _batch.Count && !_takesNoRequests; i++)
             Take(_batch[i]);
         _batch.Clear();
@@ -226,6 +228,27 @@ internal sealed class RoutedClient : RouterEndpoint
         Forget();
     }
 
+    /// <summary>Queues the groups with which the input begins, and returns their length.</summary>
+    private int TakeGroups(ReadOnlySpan<byte> input)
+    {
+        var taken = 0;
+        for (; RequestGroup.TryFind(input[taken..], out var group); taken += group.Length)
+        {
+            _parser.SkipPending();
+            Add(Loop.Requests.Take(group, input[taken..]));
+            _unreportedCommand = group.Last;
+        }
+
+        return taken;
+    }
+
+    private void Add(Request request)
+    {
+        request.ArrivedAtNanoseconds = Loop.NowNanoseconds;
+        Queue.Add(request);
+        HasWritesInInput |= request.Command.MayWrite;
+    }
+
     private void Take(in Arguments arguments)
     {
         // A web page that posts to this port must execute nothing.
@@ -236,10 +259,8 @@ internal sealed class RoutedClient : RouterEndpoint
         }
 
         var request = Loop.Requests.Take(arguments, Loop.Shards.HasSlots);
-        request.ArrivedAtNanoseconds = Loop.NowNanoseconds;
-        Queue.Add(request);
+        Add(request);
         var command = _unreportedCommand = request.Command;
-        HasWritesInInput |= command.MayWrite;
         if (command.Rule.To != RouteTo.Router)
             return;
         _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch

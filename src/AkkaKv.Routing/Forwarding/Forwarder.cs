@@ -277,6 +277,7 @@ internal sealed class Forwarder
 
     private void GiveUp(Request request, RouterError error)
     {
+        Queue.Split(request);
         if (!request.IsPlanned)
             _planner.Plan(request);
         if (request.State != RequestState.Unsent)

@@ -25,7 +25,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         client.Schedule();
         if (isComplete)
-            request.Lane!.OnSettled();
+            request.Lane!.OnSettled(request);
         var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
         if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
         {
@@ -56,12 +56,24 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
+    /// <summary>All replies of the group at the head of the queue have come. None is an error, and none is longer than <paramref name="longest"/>.</summary>
+    public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
+    {
+        if (client.IsGone)
+            return;
+        client.Schedule();
+        group.Lane!.OnSettled(group);
+        client.Output.Write(replies);
+        OnExecuted(connection, group, longest);
+        RemoveHead();
+    }
+
     /// <summary>The connection has ended without the whole reply.</summary>
     public void OnLost(Request request)
     {
         if (client.IsGone)
             return;
-        request.Lane!.OnSettled();
+        request.Lane!.OnSettled(request);
         request.State = RequestState.Lost;
         Queue.ClearReply(request);
         client.Forwarder.NeedsRecovery = true;
@@ -154,7 +166,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         if (head.Details?.Pushes is { } pushes)
             client.Output.Write(pushes.Span);
         if (!head.Blocks)
-            client.Loop.Statistics.RecordLatency(client.Loop.NowNanoseconds - head.ArrivedAtNanoseconds);
+            client.Loop.Statistics.RecordLatency(client.Loop.NowNanoseconds - head.ArrivedAtNanoseconds, head.Count);
         client.ActiveAtMs = client.Loop.NowMs;
         client.Forwarder.OnRemoved(head);
         Queue.RemoveHead();
@@ -202,7 +214,7 @@ internal sealed class ReplyHandler(RoutedClient client)
 
     private void OnExecuted(MasterConnection connection, Request request, int replyLength)
     {
-        client.Limits.OnReply(replyLength);
+        client.Limits.OnReply(replyLength, request.Count);
         if (Recovery.MayWrite(request))
             request.Lane!.OnWritten(connection);
     }

@@ -18,6 +18,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     /// <summary>May answer the request.</summary>
     public void Plan(Request request)
     {
+        if (!_filter.PassesAll || _hasCaching || transactions.Open is not null || client.State.IsSubscribed)
+            client.Queue.Split(request);
         var command = request.Command;
         if (command.Action == RouterAction.Reset)
             _filter.Reset();

@@ -12,7 +12,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactions Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(Request request, Lane lane) => lane.MustDrain(MayShare(request), request.Command.MayWrite);
+    public bool MustDrain(Request request, Lane lane) => lane.MustDrain(request, MayShare(request));
 
     public MasterConnection? FindConnection(Request request, Lane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
@@ -41,6 +41,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     private bool TrySendOnOwn(Request request, Lane lane, OwnConnection own)
     {
+        client.Queue.Split(request);
         var command = request.Command;
 
         // Whether a transaction is broken must be known before it is queued anew.

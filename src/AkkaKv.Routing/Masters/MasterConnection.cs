@@ -20,7 +20,7 @@ internal enum ConnectionState
 /// <summary>A connection to a master. It matches replies to requests, which are a client's or the router's own, and greets the master first.</summary>
 internal abstract class MasterConnection(RoutedShard shard, MasterAddress address) : RouterEndpoint
 {
-    private readonly Queue<Awaited> _awaited = new();
+    private readonly AwaitedReplies _awaited = new();
     private readonly ReplyScanner _scanner = new();
     private readonly ByteBuffer _frame = new();
     private bool _isDue;
@@ -119,8 +119,13 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         _frame.Clear();
         _ownCount = 0;
         shard.Remove(this);
-        while (_awaited.TryDequeue(out var lost))
-            lost.Request?.Lane!.Client.Replies.OnLost(lost.Request);
+        while (!IsIdle)
+        {
+            _awaited.SplitFirst();
+            if (_awaited.Dequeue().Request is { } lost)
+                lost.Lane!.Client.Replies.OnLost(lost);
+        }
+
         OnEnded();
     }
 
@@ -159,6 +164,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         var position = start;
         while (position < end && State != ConnectionState.Closed)
         {
+            if (NextAwaited is { Count: > 1 } group)
+            {
+                if (TryAnswerGroup(group, bytes, ref position))
+                    continue;
+                _scanner.Reset();
+                _awaited.SplitFirst();
+            }
+
             var from = position;
             if (!_scanner.InReply)
                 _collectsFrame = NextAwaited is null || MayBePush(bytes[from]);
@@ -204,6 +217,29 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Returns true if the whole value answers no request, and was dealt with.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
+    /// <summary>Returns false, and consumes nothing, unless it is the group's turn and all its replies are here without an error.</summary>
+    private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
+    {
+        var client = group.Lane!.Client;
+        if (client.Queue.Head != group)
+            return false;
+        var (end, longest) = (position, 0);
+        for (var i = 0; i < group.Count; i++)
+        {
+            var start = end;
+            if (ShortFrames.FindReplyEnd(bytes, start) is var found and not ShortFrames.Unknown)
+                end = found;
+            else if (_scanner.Scan(bytes, ref end) != ParseStatus.Ok || bytes[start] == '-')
+                return false;
+            longest = Math.Max(longest, end - start);
+        }
+
+        _awaited.Dequeue();
+        client.Replies.OnGroupReplies(this, group, bytes[position..end], longest);
+        position = end;
+        return true;
+    }
+
     private void Take(ReadOnlySpan<byte> piece, bool isLast)
     {
         if (!_collectsFrame)
@@ -228,7 +264,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     private void Answer(ReadOnlySpan<byte> piece, bool isLast)
     {
-        var request = _awaited.Peek().Request!;
+        var request = NextAwaited!;
         var isComplete = isLast && (--request.FramesLeft == 0 || _scanner.Type == (byte)'-');
         if (isComplete)
             _awaited.Dequeue();
@@ -305,7 +341,4 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         State = ConnectionState.Introducing;
         Introduce();
     }
-
-    /// <summary>A client's request, or one of the router's with what is done with its reply.</summary>
-    private readonly record struct Awaited(Request? Request, Action<RespValue>? OnReply, int Frames);
 }

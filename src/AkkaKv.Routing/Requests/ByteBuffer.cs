@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>Contiguous bytes that grow. A small array is kept for the next use; larger ones are pooled.</summary>
-internal sealed class ByteBuffer : IBufferWriter<byte>
+/// <summary>Contiguous bytes that grow. An array of up to <paramref name="keptMax"/> bytes is kept for the next use; larger ones are pooled.</summary>
+internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBufferWriter<byte>
 {
-    private const int KeptMax = 256;
+    public const int UsualKeptMax = 256;
 
     /// <summary>The shared pool would keep huge arrays for too long.</summary>
     private const int PooledMax = 1024 * 1024;
@@ -24,6 +24,8 @@ internal sealed class ByteBuffer : IBufferWriter<byte>
 
     public void Advance(int count) => Length += count;
 
+    public void Truncate(int length) => Length = length;
+
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         Reserve(Math.Max(1, sizeHint));
@@ -39,7 +41,7 @@ internal sealed class ByteBuffer : IBufferWriter<byte>
     public void Clear()
     {
         Length = 0;
-        if (Array.Length > KeptMax)
+        if (Array.Length > keptMax)
             Replace([]);
     }
 

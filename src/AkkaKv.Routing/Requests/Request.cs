@@ -27,7 +27,8 @@ internal enum RequestState
 }
 
 /// <summary>A client's request from its arrival until its reply has left, or one shard's part of such a request. Instances are reused.</summary>
-internal sealed class Request
+/// <param name="isForGroups">Whether it keeps a buffer for a <see cref="RequestGroup"/>.</param>
+internal sealed class Request(bool isForGroups = false)
 {
     public const int NoSlot = -1;
     public const int SeveralSlots = -2;
@@ -41,7 +42,15 @@ internal sealed class Request
     public Request? Next { get; set; }
 
     /// <summary>The request in RESP.</summary>
-    public ByteBuffer Bytes { get; } = new();
+    public ByteBuffer Bytes { get; } = new(isForGroups ? RequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
+
+    /// <summary>How many of the client's requests it stands for: one, or those of a <see cref="RequestGroup"/>.</summary>
+    public int Count { get; set; } = 1;
+
+    public bool IsForGroups => isForGroups;
+
+    /// <summary>The memory that counts for it, without its reply.</summary>
+    public int HeldBytes => Bytes.Length + (Count * Overhead);
 
     /// <summary>Its reply, unless that went straight to the client.</summary>
     public ByteBuffer Reply { get; } = new();
@@ -98,6 +107,7 @@ internal sealed class Request
         Bytes.Clear();
         Reply.Clear();
         Generation++;
+        Count = 1;
         (Next, Lane, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
         IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = false;
     }

@@ -8,8 +8,10 @@ namespace AkkaKv.Routing.Requests;
 internal sealed class RequestPool
 {
     private const int KeptMax = 8 * 1024;
+    private const int GroupsKeptMax = 2 * 1024;
 
     private readonly Stack<Request> _free = new();
+    private readonly Stack<Request> _freeGroups = new();
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
     private readonly RequestBatch _batch = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -18,6 +20,15 @@ internal sealed class RequestPool
     {
         var request = _free.TryPop(out var free) ? free : new Request();
         (request.Command, request.Slot) = (RoutedCommand.Unknown, Request.NoSlot);
+        return request;
+    }
+
+    /// <summary>A copy of the group with which this input begins.</summary>
+    public Request Take(in RequestGroup group, ReadOnlySpan<byte> input)
+    {
+        var request = _freeGroups.TryPop(out var free) ? free : new Request(isForGroups: true);
+        (request.Command, request.Slot, request.Count) = (group.Command, Request.NoSlot, group.Count);
+        request.Bytes.Write(input[..group.Length]);
         return request;
     }
 
@@ -38,16 +49,20 @@ internal sealed class RequestPool
     public void Return(Request request)
     {
         request.Clear();
-        if (_free.Count < KeptMax)
-            _free.Push(request);
+        var (free, keptMax) = request.IsForGroups ? (_freeGroups, GroupsKeptMax) : (_free, KeptMax);
+        if (free.Count < keptMax)
+            free.Push(request);
     }
 
     /// <summary>A request's arguments. They are valid until the next call.</summary>
-    public Arguments Parse(Request request)
+    public Arguments Parse(Request request) => ParseAll(request)[0];
+
+    /// <summary>The members of a group. They are valid until the next call.</summary>
+    public RequestBatch ParseAll(Request request)
     {
         _batch.Clear();
         _parser.Parse(request.Bytes.Array, 0, request.Bytes.Length, _batch, out _);
-        return _batch[0];
+        return _batch;
     }
 
     /// <summary>Where a request's keys stand. The list is valid until the next call.</summary>

@@ -23,6 +23,7 @@ internal sealed class RoutedCommand
         IsPlain = Rule.To is RouteTo.Keys or RouteTo.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
+        MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RouteTo.Keys or RouteTo.SplitKeys;
         IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);
         Repeat = RepeatableWrites.Rules.GetValueOrDefault(Name);
     }
@@ -50,12 +51,18 @@ internal sealed class RoutedCommand
     /// <summary>Whether it may use a connection that clients share: it never waits, and depends only on the user, the protocol and the database.</summary>
     public bool IsPlain { get; }
 
+    /// <summary>Whether it may be part of a <see cref="RequestGroup"/>.</summary>
+    public bool MayJoinGroup { get; }
+
     public bool IsAllowedWhenSubscribed { get; }
 
     public RepeatRule Repeat { get; }
 
     /// <summary>Whether its acceptance changes what the router remembers of the client.</summary>
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
+
+    /// <summary><see cref="Unknown"/> for a command with subcommands, too.</summary>
+    public static RoutedCommand OfName(ReadOnlySpan<byte> name) => CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
 
     public static RoutedCommand Of(in Arguments request)
     {

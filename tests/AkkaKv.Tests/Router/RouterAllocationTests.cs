@@ -5,12 +5,14 @@ namespace AkkaKv.Tests.Router;
 public sealed class RouterAllocationTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void Plain_requests_allocate_nothing(int shards)
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(3, true)]
+    public void Plain_requests_allocate_nothing(int shards, bool sendsArrays)
     {
         using var world = new RouterWorld(shards);
         var client = world.Connect();
+        client.SendsArrays = sendsArrays;
 
         // The first rounds fill the pools, and other tests take from them at any time. An allocation per request would show in every round.
         Assert.Contains(0, Enumerable.Range(0, 200).Select(_ => AllocatedByRound()));

@@ -10,10 +10,13 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
 
     public bool IsClosed => socket.IsClosedByRouter;
 
+    /// <summary>Whether requests go as RESP arrays, as libraries send them. Their words then cannot be quoted.</summary>
+    public bool SendsArrays { get; set; }
+
     /// <summary>Sends a pipeline, and lets router and masters work until they rest.</summary>
     public void Send(string pipeline)
     {
-        socket.Write(Encoding.Latin1.GetBytes(pipeline.Replace("|", "\r\n", StringComparison.Ordinal) + "\r\n"));
+        socket.Write(Encoding.Latin1.GetBytes(string.Concat(pipeline.Split('|').Select(request => SendsArrays ? AsArray(request.Split(' ')) : $"{request}\r\n"))));
         world.Settle();
     }
 
@@ -43,4 +46,6 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
         world.Pass(milliseconds);
         return Read();
     }
+
+    private static string AsArray(string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
 }

@@ -1,0 +1,37 @@
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Masters;
+
+/// <summary>A client's request, or one of the router's with what is done with its reply.</summary>
+internal readonly record struct Awaited(Request? Request, Action<RespValue>? OnReply, int Frames);
+
+/// <summary>The requests on a connection that the master has not answered, in order.</summary>
+internal sealed class AwaitedReplies
+{
+    private readonly Queue<Awaited> _sent = new();
+
+    /// <summary>The members of a group that was split when it was the first. They come before all others.</summary>
+    private readonly Queue<Awaited> _members = new();
+
+    public int Count => _members.Count + _sent.Count;
+
+    private Queue<Awaited> Front => _members.Count > 0 ? _members : _sent;
+
+    public void Enqueue(Awaited awaited) => _sent.Enqueue(awaited);
+
+    public bool TryPeek(out Awaited next) => Front.TryPeek(out next);
+
+    public Awaited Dequeue() => Front.Dequeue();
+
+    /// <summary>If the first is a <see cref="RequestGroup"/>, its members are awaited one by one from now on.</summary>
+    public void SplitFirst()
+    {
+        if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)
+            return;
+        _sent.Dequeue();
+        member.Lane!.Client.Queue.Split(member);
+        for (; count > 0; count--, member = member.Next!)
+            _members.Enqueue(new Awaited(member, null, 0));
+    }
+}

@@ -1,0 +1,47 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>
+/// In a cluster without slots, the plain requests with which a pipeline begins become one <see cref="Request"/>, so the router decides once for all of them. A group lasts only while its
+/// members fare alike: it goes on a shared connection, and its replies arrive together, at its turn and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> makes single requests of it.
+/// </summary>
+/// <param name="Count">How many requests it has.</param>
+/// <param name="Length">Their bytes.</param>
+/// <param name="Command">The command by which it is routed: a write, if it has one.</param>
+/// <param name="Last">The command of its last request.</param>
+internal readonly record struct RequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
+{
+    /// <summary>Fewer would hold much more memory than counts for them.</summary>
+    public const int CountMin = 4;
+
+    /// <summary>A group must fit into a client's smallest window on a shared connection.</summary>
+    public const int CountMax = Clients.ClientLimits.WindowMin;
+
+    /// <summary>Far below any limit that can be set for a request, so none has to be checked.</summary>
+    public const int BytesMax = 4 * 1024;
+
+    /// <summary>The group with which a client's input begins; false if too few requests can join it.</summary>
+    public static bool TryFind(ReadOnlySpan<byte> input, out RequestGroup group)
+    {
+        input = input[..Math.Min(input.Length, BytesMax)];
+        var (count, length, leading, last) = (0, 0, RoutedCommand.Unknown, RoutedCommand.Unknown);
+        ReadOnlySpan<byte> lastName = default;
+        while (count < CountMax && ShortFrames.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrames.Unknown)
+        {
+            // The only request of a client that does not pipeline is not looked up twice.
+            if (count == 0 && end == input.Length)
+                break;
+            var command = name.SequenceEqual(lastName) ? last : RoutedCommand.OfName(name);
+            if (!command.MayJoinGroup || !command.Row!.AcceptsCount(argumentCount))
+                break;
+            if (count == 0 || command.MayWrite)
+                leading = command;
+            (count, length, last) = (count + 1, end, command);
+            lastName = name;
+        }
+
+        group = new RequestGroup(count, length, leading, last);
+        return count >= CountMin;
+    }
+}
