@@ -39,6 +39,7 @@ internal sealed class RequestQueue(RequestPool pool)
         {
             last = last.Next = pool.Take(members[i], hasSlots: false);
             (last.State, last.Lane, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.Lane, group.IsPlanned, group.FramesLeft, group.ArrivedAtNanoseconds);
+            RequestBytes += last.Bytes.Length;
         }
 
         last.Next = behind;

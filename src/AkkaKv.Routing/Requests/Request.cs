@@ -49,8 +49,8 @@ internal sealed class Request(bool isForGroups = false)
 
     public bool IsForGroups => isForGroups;
 
-    /// <summary>The memory that counts for it, without its reply.</summary>
-    public int HeldBytes => Bytes.Length + (Count * Overhead);
+    /// <summary>The memory that counts for it, without its reply. A group's buffer may be much larger than its content.</summary>
+    public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
 
     /// <summary>Its reply, unless that went straight to the client.</summary>
     public ByteBuffer Reply { get; } = new();

@@ -12,16 +12,13 @@ namespace AkkaKv.Routing.Requests;
 /// <param name="Last">The command of its last request.</param>
 internal readonly record struct RequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>Fewer would hold much more memory than counts for them.</summary>
-    public const int CountMin = 4;
-
     /// <summary>A group must fit into a client's smallest window on a shared connection.</summary>
     public const int CountMax = Clients.ClientLimits.WindowMin;
 
     /// <summary>Far below any limit that can be set for a request, so none has to be checked.</summary>
     public const int BytesMax = 4 * 1024;
 
-    /// <summary>The group with which a client's input begins; false if too few requests can join it.</summary>
+    /// <summary>The group with which a client's input begins; false unless at least two requests can join it.</summary>
     public static bool TryFind(ReadOnlySpan<byte> input, out RequestGroup group)
     {
         input = input[..Math.Min(input.Length, BytesMax)];
@@ -42,6 +39,6 @@ internal readonly record struct RequestGroup(int Count, int Length, RoutedComman
         }
 
         group = new RequestGroup(count, length, leading, last);
-        return count >= CountMin;
+        return count > 1;
     }
 }

@@ -42,11 +42,12 @@ public sealed class RequestGroupTests : RouterTest
     [Fact]
     public void A_group_behind_an_error_waits_for_its_turn()
     {
-        SendUnanswered("SET s v|LPOP s");
+        Client.Ask("SET s v");
+        SendUnanswered("LPOP s");
         Client.Send("INCR k|INCR k|INCR k|INCR k");
         World.Master.HoldsReplies = false;
 
-        Assert.Equal("OK|-WRONGTYPE|1|2|3|4", Client.Read());
+        Assert.Equal("-WRONGTYPE|1|2|3|4", Client.Read());
     }
 
     [Fact]
