@@ -151,10 +151,17 @@ internal sealed class Forwarder
         return isSent;
     }
 
-    private bool RunsAlone(Request request) => request.Transaction is { } transaction
-        ? request.Command.Action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null)
-        : request.Blocks || (request.Command.Rule.To == RouteTo.Router ? request.Command.Action != RouterAction.Caching
-            : request.Command.Action is RouterAction.Replication or RouterAction.FlushScripts || (request.Command.Rule.To != RouteTo.SplitKeys && FanOut.Applies(request)));
+    private bool RunsAlone(Request request)
+    {
+        var (action, to) = (request.Command.Action, request.Command.Rule.To);
+        if (request.Transaction is { } transaction)
+            return action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null);
+        if (request.Blocks)
+            return true;
+        if (to == RouteTo.Router)
+            return action != RouterAction.Caching;
+        return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RouteTo.SplitKeys && FanOut.Applies(request));
+    }
 
     /// <summary>Whether later requests depend on this one's reply. A request for several slots is refused as a whole when one of them moves, while the others are still served.</summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
