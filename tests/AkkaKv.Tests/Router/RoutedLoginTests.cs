@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
@@ -33,6 +34,22 @@ public sealed class RoutedLoginTests() : RouterTest(shards: 3)
         World.Pass(300);
 
         Assert.Equal(("nil", true), (World[2].Ask("GET a"), Client.IsClosed));
+    }
+
+    [Fact]
+    public void A_large_request_that_waits_for_the_login_stays_whole()
+    {
+        var (first, second) = (new string('1', 100), new string('2', 20_000));
+        var request = Encoding.ASCII.GetBytes($"*5\r\n$4\r\nMSET\r\n$4\r\n{{b}}1\r\n$100\r\n{first}\r\n$4\r\n{{b}}2\r\n$20000\r\n{second}\r\n");
+        World.Master.IsFrozen = true;
+        Client.Socket.Write(request.AsSpan(0, 50));
+        World.Settle();
+        Client.Socket.Write(request.AsSpan(50));
+        World.Settle();
+        World.Master.IsFrozen = false;
+
+        Assert.Equal("OK", Client.ReadAfter(100));
+        Assert.Equal("100|20000", Client.Ask("STRLEN {b}1|STRLEN {b}2"));
     }
 
     [Fact]
