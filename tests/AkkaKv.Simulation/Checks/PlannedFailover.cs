@@ -30,6 +30,10 @@ internal sealed class PlannedFailover(ClusterWorld world, Convergence convergenc
         if (replicas.Count != world.Options.NodesPerShard - 1 || world.DataHosts.Count() != world.Options.NodesPerShard)
             return;
 
+        // A node whose last save has failed refuses writes as a master, and is replaced in turn.
+        if (convergence.AskAll("INFO", "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
+            return;
+
         var fullSyncs = CountFullSyncs();
         var link = world.Cli.Connect(master, Topology.DataPort);
         Write(link);
