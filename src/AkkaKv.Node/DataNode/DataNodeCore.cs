@@ -176,9 +176,10 @@ internal sealed class DataNodeCore : IDisposable
 
     private bool TryGiveUpPlace(GiveUpPlace request)
     {
-        // A replica that does not count in its shard's quorum has nothing that others lack.
+        // A replica has nothing that others lack if it does not count in its shard's quorum, or is empty and has never heard from a master.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
-        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus);
+        var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
+        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank);
     }
 
     private void ReportDefect(Exception defect, object message)

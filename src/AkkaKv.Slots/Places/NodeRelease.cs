@@ -73,5 +73,10 @@ internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEff
 
     /// <summary>A node has its place in a shard that never began, because the one that was to be its master did not come: it had got another place, or was lost.</summary>
     private bool IsStranded(HeardNode node, ClusterView view, long now) =>
-        node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.TurnMs && !view.HasOrAwaitsSlots(node.ShardName) && !effects.IsWatched(node.ShardName);
+        node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.TurnMs && !effects.IsWatched(node.ShardName)
+        && (!view.HasOrAwaitsSlots(node.ShardName) || WasToBeginAnew(node.ShardName, now));
+
+    /// <summary>A user has given the shard up, and none of the nodes that have its place now has heard from a master since it was empty.</summary>
+    private bool WasToBeginAnew(string shardName, long now) =>
+        effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
 }

@@ -14,6 +14,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     private readonly List<string> _ended = [];
     private readonly List<string> _remembered = [];
     private readonly ShardPlaces _places;
+    private string? _removed;
     private long _now;
 
     public ShardPlacesNewShardTests() => _places = new ShardPlaces(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
@@ -53,6 +54,22 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
         Assert.Equal([Added.Name], _ended);
     }
 
+    [Theory]
+    [InlineData(2, "")]
+    [InlineData(1, "shard2")]
+    public void Empty_replicas_in_the_place_of_a_removed_shard_are_released_if_their_master_went_elsewhere(int emptyReplicas, string expected)
+    {
+        var view = new ClusterView(SlotMap.Even([First.Name, Added.Name]), [First, Added]);
+        (_removed, _shards[Added.Master]) = (Added.Name, First.Name);
+        Run(view, 500, areWhole: false);
+        foreach (var node in Added.Replicas.Take(emptyReplicas))
+            _places.HearConfiguredMembers(node, [.. Added.Nodes.Select(member => member.ToString())]);
+
+        Run(view, 15_500, areWhole: false);
+
+        Assert.All(Added.Replicas, node => Assert.Equal(expected, _shards[node]));
+    }
+
     [Fact]
     public void It_gets_no_name_that_was_used_before_the_sentinel_restarted()
     {
@@ -71,9 +88,9 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
 
     void IPlaceEffects.Found(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
 
-    bool IPlaceEffects.IsWatched(string shardName) => true;
+    bool IPlaceEffects.IsWatched(string shardName) => shardName != _removed;
 
-    bool IPlaceEffects.IsRemoved(string shardName) => false;
+    bool IPlaceEffects.IsRemoved(string shardName) => shardName == _removed;
 
     void IPlaceEffects.End(string shardName) => _ended.Add(shardName);
 
