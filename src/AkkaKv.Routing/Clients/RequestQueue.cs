@@ -29,7 +29,7 @@ internal sealed class RequestQueue(RequestPool pool)
         RequestBytes += request.HeldBytes;
     }
 
-    /// <summary>Makes a <see cref="RequestGroup"/> its first member, and puts the others behind it in the same state. A single request stays as it is.</summary>
+    /// <summary>Splits a <see cref="RequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single request.</summary>
     public void Split(Request group)
     {
         if (group.Count == 1)

@@ -4,7 +4,7 @@ namespace AkkaKv.Routing.Requests;
 
 /// <summary>
 /// In a cluster without slots, the plain requests with which a pipeline begins become one <see cref="Request"/>, so the router decides once for all of them. A group lasts only while its
-/// members fare alike: it goes on a shared connection, and its replies arrive together, at its turn and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> makes single requests of it.
+/// members are treated alike: it goes on a shared connection, and its replies arrive together, at its turn and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> makes single requests of it.
 /// </summary>
 /// <param name="Count">How many requests it has.</param>
 /// <param name="Length">Their bytes.</param>

@@ -76,7 +76,7 @@ internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEff
         node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.TurnMs && !effects.IsWatched(node.ShardName)
         && (!view.HasOrAwaitsSlots(node.ShardName) || WasToBeginAnew(node.ShardName, now));
 
-    /// <summary>A user has given the shard up, and none of the nodes that have its place now has heard from a master since it was empty.</summary>
+    /// <summary>A user has removed the shard, and all nodes that replace it started empty and have not heard from a master.</summary>
     private bool WasToBeginAnew(string shardName, long now) =>
         effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
 }
