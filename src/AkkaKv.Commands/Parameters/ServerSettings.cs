@@ -37,6 +37,12 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>rename-command</c>: the commands by the names that clients call them by. Fixed when the server starts.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
 
+    /// <summary><c>redis-version</c>; fixed when the server starts.</summary>
+    public RedisVersion RedisVersion { get; set; }
+
+    /// <summary>Whether replies have the forms of Redis 8.8 instead of those of 7.0.</summary>
+    public bool RepliesAsRedis8 => RedisVersion == RedisVersion.Redis88;
+
     /// <summary><c>databases</c>; fixed when the server starts.</summary>
     public int Databases { get; set; } = 16;
 
@@ -123,6 +129,12 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>cluster-preferred-endpoint-type</c>: what clients of the cluster are told to connect to.</summary>
     public ClusterEndpointType PreferredEndpoint { get; set; }
 
+    /// <summary><c>cluster-slot-stats-enabled</c>: what CLUSTER SLOT-STATS counts beside keys.</summary>
+    public SlotMetrics SlotMetrics { get; set; }
+
+    /// <summary><c>import-mode</c>: nothing expires or is evicted, because a tool copies another server's data to this one.</summary>
+    public bool ImportMode { get; set; }
+
     /// <summary><c>replica-announced</c>: whether sentinels show this replica to clients.</summary>
     public bool ReplicaAnnounced { get; set; } = true;
 
@@ -167,6 +179,12 @@ public sealed class ServerSettings : ISettingValues
 
     /// <summary><c>slowlog-max-len</c>.</summary>
     public long SlowLogMaxLength { get; set; } = 128;
+
+    /// <summary><c>commandlog-request-larger-than</c> in bytes; -1: nothing is logged.</summary>
+    public long LargeRequestBytes { get; set; } = 1 << 20;
+
+    /// <summary><c>commandlog-reply-larger-than</c> in bytes; -1: nothing is logged.</summary>
+    public long LargeReplyBytes { get; set; } = 1 << 20;
 
     /// <summary><c>latency-monitor-threshold</c>: what takes so many milliseconds or longer is remembered for LATENCY; 0: nothing is.</summary>
     public long LatencyMonitorThresholdMs { get; set; }

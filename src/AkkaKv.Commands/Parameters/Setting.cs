@@ -18,6 +18,8 @@ public static class Setting
     internal static readonly List<ConfigParameter> Rows = [];
 
     // Network and clients.
+    public static readonly Setting<RedisVersion> ReportedVersion =
+        Row("redis-version", OneOf(("7.0", RedisVersion.Redis70), ("8.8", RedisVersion.Redis88)), s => s.RedisVersion, (s, v) => s.RedisVersion = v, "akkakv.redis-version", Fixed);
     public static readonly Setting<string> Bind = Row("bind", Addresses, "", "akkakv.gateway.host", Fixed | SeveralWords);
     public static readonly Setting<int> Port = Row("port", PortNumber, 6379, "akkakv.gateway.port", Fixed);
     public static readonly Setting<string> UnixSocket = Row("unixsocket", AnyText, "", "akkakv.gateway.unix-socket", Fixed);
@@ -101,6 +103,9 @@ public static class Setting
     public static readonly Setting<long> HashMaxListpackValue =
         Row("hash-max-listpack-value", Size(0), s => s.Encodings.HashMaxListpackValue, (s, v) => s.Encodings.HashMaxListpackValue = v, alias: "hash-max-ziplist-value");
     public static readonly Setting<long> SetMaxIntsetEntries = Row("set-max-intset-entries", Number(0), s => s.Encodings.SetMaxIntsetEntries, (s, v) => s.Encodings.SetMaxIntsetEntries = v);
+    public static readonly Setting<long> SetMaxListpackEntries =
+        Row("set-max-listpack-entries", Number(0), s => s.Encodings.SetMaxListpackEntries, (s, v) => s.Encodings.SetMaxListpackEntries = v);
+    public static readonly Setting<long> SetMaxListpackValue = Row("set-max-listpack-value", Number(0), s => s.Encodings.SetMaxListpackValue, (s, v) => s.Encodings.SetMaxListpackValue = v);
     public static readonly Setting<long> ZsetMaxListpackEntries =
         Row("zset-max-listpack-entries", Number(0), s => s.Encodings.ZsetMaxListpackEntries, (s, v) => s.Encodings.ZsetMaxListpackEntries = v, alias: "zset-max-ziplist-entries");
     public static readonly Setting<long> ZsetMaxListpackValue =
@@ -110,6 +115,10 @@ public static class Setting
     public static readonly Setting<long> StreamNodeMaxBytes = Row("stream-node-max-bytes", Size(0), s => s.Encodings.StreamNodeMaxBytes, (s, v) => s.Encodings.StreamNodeMaxBytes = v);
     public static readonly Setting<long> StreamNodeMaxEntries =
         Row("stream-node-max-entries", Number(0), s => s.Encodings.StreamNodeMaxEntries, (s, v) => s.Encodings.StreamNodeMaxEntries = v);
+
+    // Idempotent XADD: the defaults of new streams.
+    public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
+    public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
 
     // Scripts.
     public static readonly Setting<long> BusyReplyThresholdMs =
@@ -158,6 +167,8 @@ public static class Setting
     public static readonly Setting<ClusterEndpointType> PreferredEndpoint =
         Row("cluster-preferred-endpoint-type", OneOf(("ip", ClusterEndpointType.Ip), ("hostname", ClusterEndpointType.Hostname), ("unknown-endpoint", ClusterEndpointType.Unknown)), s => s.PreferredEndpoint, (s, v) => s.PreferredEndpoint = v);
     public static readonly Setting<string> ClusterAnnounceHostname = Row("cluster-announce-hostname", CheckedText(ClusterEndpoints.CheckHostname), "", traits: OfOneNode);
+    public static readonly Setting<SlotMetrics> ClusterSlotStats =
+        Row("cluster-slot-stats-enabled", SlotMetricsSetting.Type, s => s.SlotMetrics, (s, v) => s.SlotMetrics = v, traits: SeveralWords);
     public static readonly Setting<long> ClusterNodeTimeoutMs = Row("cluster-node-timeout", Number(0), 15_000);
     public static readonly Setting<bool> ReplicaAnnounced = Row("replica-announced", YesNo, s => s.ReplicaAnnounced, (s, v) => s.ReplicaAnnounced = v);
     public static readonly Setting<string> ReplicaAnnounceHost = Row("replica-announce-ip", AnyText, "", "akkakv.replication.announce-host", OfOneNode, alias: "slave-announce-ip");
@@ -176,6 +187,7 @@ public static class Setting
     public static readonly Setting<long> ReplBacklogTtlSeconds = Row("repl-backlog-ttl", Number(0), 3600);
     public static readonly Setting<TimeSpan> FullSyncDelay = Row("repl-diskless-sync-delay", Seconds(0), TimeSpan.Zero, "akkakv.replication.full-sync-delay");
     public static readonly Setting<int> FullSyncReplicas = Row("repl-diskless-sync-max-replicas", Whole(0), 0, "akkakv.replication.full-sync-replicas");
+    public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v);
     public static readonly Setting<string> ReplicaOf =
         Row("replicaof", MasterAddress, "", "akkakv.replication.replicaof", Fixed | OfOneNode | SeveralWords | AlwaysWritten, alias: "slaveof");
     public static readonly Setting<string> QuorumNodes = Row("quorum-nodes", NodeList, "", "akkakv.replication.quorum.nodes");
@@ -190,8 +202,15 @@ public static class Setting
     public static readonly Setting<string> SyslogFacility =
         Row("syslog-facility", Word("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7"), "local0", "akkakv.log.syslog.facility", Fixed);
     public static readonly Setting<long> SlowLogSlowerThanMicroseconds =
-        Row("slowlog-log-slower-than", Number(-1), s => s.SlowLogSlowerThanMicroseconds, (s, v) => s.SlowLogSlowerThanMicroseconds = v);
-    public static readonly Setting<long> SlowLogMaxLength = Row("slowlog-max-len", Number(0), s => s.SlowLogMaxLength, (s, v) => s.SlowLogMaxLength = v);
+        Row("slowlog-log-slower-than", Number(-1), s => s.SlowLogSlowerThanMicroseconds, (s, v) => s.SlowLogSlowerThanMicroseconds = v, alias: "commandlog-execution-slower-than");
+    public static readonly Setting<long> SlowLogMaxLength =
+        Row("slowlog-max-len", Number(0), s => s.SlowLogMaxLength, (s, v) => s.SlowLogMaxLength = v, alias: "commandlog-slow-execution-max-len");
+    public static readonly Setting<int> SlowLogEntryMaxArguments = Row("slowlog-entry-max-argc", Whole(2), 32);
+    public static readonly Setting<long> SlowLogEntryMaxStringLength = Row("slowlog-entry-max-string-len", Number(1), 128);
+    public static readonly Setting<long> LargeRequestBytes = Row("commandlog-request-larger-than", Number(-1), s => s.LargeRequestBytes, (s, v) => s.LargeRequestBytes = v);
+    public static readonly Setting<long> LargeRequestLogMaxLength = Row("commandlog-large-request-max-len", Number(0), 128);
+    public static readonly Setting<long> LargeReplyBytes = Row("commandlog-reply-larger-than", Number(-1), s => s.LargeReplyBytes, (s, v) => s.LargeReplyBytes = v);
+    public static readonly Setting<long> LargeReplyLogMaxLength = Row("commandlog-large-reply-max-len", Number(0), 128);
     public static readonly Setting<long> LatencyMonitorThresholdMs = Row("latency-monitor-threshold", Number(0), s => s.LatencyMonitorThresholdMs, (s, v) => s.LatencyMonitorThresholdMs = v);
     public static readonly Setting<bool> LatencyTracking = Row("latency-tracking", YesNo, s => s.LatencyTracking, (s, v) => s.LatencyTracking = v);
     public static readonly Setting<double[]> LatencyPercentiles =

@@ -18,6 +18,12 @@ public sealed class EncodingLimits
     /// <summary><c>set-max-intset-entries</c>: members of a set of integers.</summary>
     public long SetMaxIntsetEntries { get; set; } = 512;
 
+    /// <summary><c>set-max-listpack-entries</c>: members of a compact set of strings.</summary>
+    public long SetMaxListpackEntries { get; set; } = 128;
+
+    /// <summary><c>set-max-listpack-value</c>: bytes of a member in it.</summary>
+    public long SetMaxListpackValue { get; set; } = 64;
+
     /// <summary><c>zset-max-listpack-entries</c>: members of a compact sorted set.</summary>
     public long ZsetMaxListpackEntries { get; set; } = 128;
 
@@ -42,6 +48,8 @@ public sealed class EncodingLimits
         HashMaxListpackEntries = other.HashMaxListpackEntries;
         HashMaxListpackValue = other.HashMaxListpackValue;
         SetMaxIntsetEntries = other.SetMaxIntsetEntries;
+        SetMaxListpackEntries = other.SetMaxListpackEntries;
+        SetMaxListpackValue = other.SetMaxListpackValue;
         ZsetMaxListpackEntries = other.ZsetMaxListpackEntries;
         ZsetMaxListpackValue = other.ZsetMaxListpackValue;
         ListMaxListpackSize = other.ListMaxListpackSize;

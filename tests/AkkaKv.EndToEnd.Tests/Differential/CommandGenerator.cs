@@ -1,11 +1,14 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws the commands of a differential run from a seed.</summary>
 /// <param name="seed">The seed.</param>
 /// <param name="commands">What draws one command each; all are equally likely.</param>
-internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
+/// <param name="peer">The server that gets them; Redis 7.0 if null.</param>
+internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, Peer? peer = null)
 {
-    private readonly ArgumentPool _pool = new(new Random(seed));
+    private readonly ArgumentPool _pool = new(new Random(seed), peer);
 
     /// <summary>About <paramref name="count"/> commands; transactions stay together in one step.</summary>
     public List<Step> Steps(int count)

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
@@ -44,7 +45,7 @@ internal sealed class DifferentialRun : IDisposable
         // A database that no generator selects: so the stream's first command comes with its SELECT.
         _tap.Skip(_control, database: 15, $"~begin of run {_run}~");
         using RawConnection connection = _redis.Connect();
-        using EngineUnderTest engine = new();
+        using EngineUnderTest engine = new(_redis.Peer.Version);
         connection.Execute([_hello]);
         engine.Execute(_hello);
         List<Request> requests = [.. steps.SelectMany(step => step.Requests)];
@@ -53,13 +54,33 @@ internal sealed class DifferentialRun : IDisposable
         // Nothing of an open transaction is propagated.
         connection.Execute([Request.Of("DISCARD")]);
         List<Request> stream = _tap.ReadUntil(_control, end);
-        return difference ?? PropagatedCommands.Difference(stream, engine.Propagated());
+        return difference ?? (_redis.Peer == Peer.Redis70
+            ? PropagatedCommands.Difference(stream, engine.Propagated())
+            : ReplayDifference(engine, stream, "the peer's") ?? ReplayDifference(engine, engine.Propagated(), "our"));
     }
 
     public void Dispose()
     {
         _tap.Dispose();
         _control.Dispose();
+    }
+
+    /// <summary>We propagate older forms than the newer peers do, so the streams are compared by their effect on an empty engine.</summary>
+    private string? ReplayDifference(EngineUnderTest engine, List<Request> stream, string whose)
+    {
+        using EngineUnderTest replica = new(_redis.Peer.Version);
+        foreach (Request command in stream)
+        {
+            if (replica.Execute(command) is [(byte)'-', ..] error)
+            {
+                return $"{command} of {whose} replication stream fails: {Encoding.Latin1.GetString(error)}";
+            }
+        }
+
+        Request digest = Request.Of("DEBUG", "DIGEST");
+        return replica.Execute(digest).AsSpan().SequenceEqual(engine.Execute(digest))
+            ? null
+            : $"{whose} replication stream gives other data. It ends with:\n    {string.Join("\n    ", stream.TakeLast(8))}";
     }
 
     /// <summary>Asks for every key of every database and for the digest of all, so that no difference stays hidden in the data.</summary>

@@ -1,3 +1,5 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>What every differential test has in common: which seeds, how many commands, and what is said when something differs.</summary>
@@ -37,14 +39,19 @@ internal static class DifferentialTest
     /// <param name="commands">What draws one command each.</param>
     /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
     public static void Run(
-        int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
+        int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>
+        Run(Peer.Redis70, seed, respVersion, count, commands, readers);
+
+    /// <summary>The same against any peer.</summary>
+    public static void Run(
+        Peer peer, int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
     {
-        using RealRedis redis = new();
+        using RealRedis redis = new(peer);
         using DifferentialRun run = new(redis, respVersion, readers);
         int rounds = RoundsOr(RoundsDefault);
         for (int round = 0; round < rounds; round++)
         {
-            List<Step> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands).Steps(count);
+            List<Step> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands, peer).Steps(count);
             if (run.Difference(steps) is { } difference)
             {
                 List<Step> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);

@@ -20,9 +20,9 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     private readonly List<int> _replyEnds = [];
     private byte[] _replies = [];
 
-    public EngineUnderTest()
+    public EngineUnderTest(RedisVersion version = RedisVersion.Redis70)
     {
-        ServerSettings settings = new();
+        ServerSettings settings = new() { RedisVersion = version };
         _store = new Store(settings.Databases, hashSeed: 0x5EED);
         _engine = new CommandEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);

@@ -4,19 +4,22 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>A real redis-server on a loopback port, without persistence and without expiry in the background.</summary>
+/// <summary>A real Redis or Valkey on a loopback port, without persistence and without expiry in the background.</summary>
 internal sealed class RealRedis : IDisposable
 {
     private readonly Process _process;
     private readonly string _folder = Directory.CreateTempSubdirectory("akkakv-differential-").FullName;
 
-    public RealRedis()
+    /// <param name="peer">Which server; Redis 7.0 if null.</param>
+    /// <param name="options">More options for its command line.</param>
+    public RealRedis(Peer? peer = null, params string[] options)
     {
+        Peer = peer ?? Peer.Redis70;
         Port = FreePorts.One();
-        ProcessStartInfo start = new("redis-server") { RedirectStandardOutput = true };
+        ProcessStartInfo start = new(Peer.Server) { RedirectStandardOutput = true };
         foreach (string argument in (string[])[
             "--port", $"{Port}", "--bind", "127.0.0.1", "--dir", _folder, "--save", "", "--loglevel", "warning",
-            "--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"])
+            "--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0", .. options])
         {
             start.ArgumentList.Add(argument);
         }
@@ -36,6 +39,8 @@ internal sealed class RealRedis : IDisposable
             Thread.Yield();
         }
     }
+
+    public Peer Peer { get; }
 
     public int Port { get; }
 

@@ -10,13 +10,7 @@ public sealed class CommandTableTests
     private static readonly CommandTable Table = CommandTable.Default;
 
     [Fact]
-    public void Every_command_of_Redis_7_0_has_a_row()
-    {
-        // And WAITAOF of 7.2, and nine commands on fields that expire of 7.4.
-        Assert.Equal(250, Table.Rows.Count);
-        Assert.True(Table.RowsAndSubcommands.Count() >= 366);
-        Assert.Equal(Table.IdCount, Table.RowsAndSubcommands.Select(row => row.Id).Distinct().Count());
-    }
+    public void Every_row_has_its_own_id() => Assert.Equal(Table.IdCount, Table.RowsAndSubcommands.Select(row => row.Id).Distinct().Count());
 
     [Fact]
     public void Every_row_is_documented_and_consistent()

@@ -108,7 +108,7 @@ internal static class AuthenticationCommands
         reply.Bulk("server"u8);
         reply.Bulk("redis"u8);
         reply.Bulk("version"u8);
-        reply.Bulk(RedisCompatibility.Version);
+        reply.Bulk(context.Settings.RedisVersion.Number());
         reply.Bulk("proto"u8);
         reply.Integer(version);
         reply.Bulk("id"u8);

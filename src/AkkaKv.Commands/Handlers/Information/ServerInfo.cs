@@ -15,7 +15,7 @@ internal static class ServerInfo
         ServerFacts facts = context.Engine.Server.Facts;
         long uptimeSeconds = Math.Max(0, (context.NowMs - facts.StartedAtMs) / 1000);
         text.Section("Server");
-        text.Field("redis_version", RedisCompatibility.Version);
+        text.Field("redis_version", context.Settings.RedisVersion.Number());
         text.Field("redis_git_sha1", "00000000");
         text.Field("redis_git_dirty", 0);
         text.Field("redis_build_id", facts.BuildId);

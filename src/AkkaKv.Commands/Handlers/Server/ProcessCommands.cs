@@ -130,7 +130,7 @@ internal static class ProcessCommands
             return;
         }
 
-        string text = $"AkkaKv {context.Engine.Server.Facts.ProductVersion}, speaking Redis {RedisCompatibility.Version}\n";
+        string text = $"AkkaKv {context.Engine.Server.Facts.ProductVersion}, speaking Redis {context.Settings.RedisVersion.Number()}\n";
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(text), "txt"u8);
     }
 }
