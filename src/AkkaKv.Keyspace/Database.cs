@@ -29,7 +29,7 @@ public sealed class Database
     private readonly Func<DatabaseContents> _createContents;
     private readonly Compaction _compaction;
     private EntryBlock[] _expired = [];
-    private bool _replaces;
+    private DataType? _replaced;
 
     internal Database(int index, Func<DatabaseContents> createContents)
     {
@@ -86,6 +86,9 @@ public sealed class Database
     /// into being, one that is renamed does under its new name.
     /// </summary>
     public event KeyAddedHandler? KeyAdded;
+
+    /// <summary>Raised in the place of <see cref="KeyAdded"/> for the key that follows <see cref="RemoveToReplace"/>, before its value is whole.</summary>
+    public event KeyReplacedHandler? KeyReplaced;
 
     /// <summary>While this is set, <see cref="KeyAdded"/> is not raised: for a key that no client is to know of.</summary>
     public bool AddsSilently { get; set; }
@@ -216,8 +219,14 @@ public sealed class Database
         return removed;
     }
 
-    /// <summary>Removes a key, if it is there, whose place another value is going to take: the next key that is added is not announced then.</summary>
-    public void RemoveToReplace(ReadOnlySpan<byte> key) => _replaces = Remove(key);
+    /// <summary>Removes a key, if it is there, whose place another value is going to take: the next key that is added counts as replaced then.</summary>
+    public void RemoveToReplace(ReadOnlySpan<byte> key)
+    {
+        var entry = Find(key);
+        DataType? type = entry.Exists ? entry.Type : null;
+        Remove(key);
+        _replaced = type;
+    }
 
     /// <summary>
     /// Removes a key like <see cref="Remove"/>, but leaves a value so large that freeing it takes time to the caller (UNLINK).
@@ -574,11 +583,15 @@ public sealed class Database
 
     private void Announce(ReadOnlySpan<byte> key)
     {
-        if (KeyAdded is null && !_replaces)
-            return;
-        if (!_replaces && !AddsSilently)
+        if (_replaced is { } before)
+        {
+            _replaced = null;
+            KeyReplaced?.Invoke(this, key, before);
+        }
+        else if (!AddsSilently)
+        {
             KeyAdded?.Invoke(this, key);
-        _replaces = false;
+        }
     }
 
     /// <summary>Sets or ends the expiry of an entry that has room for one if it needs it.</summary>
