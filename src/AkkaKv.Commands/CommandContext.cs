@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Hashes;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
@@ -18,6 +19,7 @@ public sealed class CommandContext
     internal CommandContext(CommandEngine engine)
     {
         Engine = engine;
+        ChangedFields = new ChangedFields(this);
 
         // Until the first command, so that no handler pays for a check.
         Session = new ClientSession(0, new NoHost(), "", "", 0);
@@ -55,6 +57,9 @@ public sealed class CommandContext
     /// <summary>How many changes the running command has made. Nothing changed, nothing propagated.</summary>
     public long Changes { get; internal set; }
 
+    /// <summary>For a command on a hash: the fields that it changes.</summary>
+    internal ChangedFields ChangedFields { get; }
+
     /// <summary>Whether the running command may still remove fields that have expired when it looks at a hash: once, because it may have spans of that hash afterwards.</summary>
     internal bool MayDropFields { get; set; }
 
@@ -79,20 +84,17 @@ public sealed class CommandContext
     /// </summary>
     public Entry LookupRead(ReadOnlySpan<byte> key)
     {
-        Entry entry = Lookup(key);
+        Entry entry = LookupCounted(key);
         if (entry.Exists)
         {
-            Engine.Statistics.KeyspaceHits++;
             CountUse(entry);
-        }
-        else
-        {
-            Engine.Statistics.KeyspaceMisses++;
-            NotifyKeyspaceEvent(KeyspaceEvents.KeyMiss, "keymiss"u8, key);
         }
 
         return entry;
     }
+
+    /// <summary>For EXISTS, TYPE and TTL, which do not touch the access clock. At redis-version 8.8 they count a hit or a miss.</summary>
+    public Entry LookupAbout(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
 
     /// <summary>The entry at <paramref name="key"/> for a command that will write: as <see cref="LookupRead"/>, but not counted.</summary>
     public Entry LookupWrite(ReadOnlySpan<byte> key)
@@ -106,7 +108,7 @@ public sealed class CommandContext
         return entry;
     }
 
-    /// <summary>As <see cref="LookupRead"/> without counting and without touching the access clock: EXISTS-like questions, TTL, TYPE, OBJECT.</summary>
+    /// <summary>As <see cref="LookupRead"/> without counting and without touching the access clock.</summary>
     public Entry LookupQuiet(ReadOnlySpan<byte> key) => Lookup(key);
 
     /// <summary>As <see cref="LookupRead"/> in another database than the selected one (COPY, MOVE).</summary>
@@ -168,6 +170,19 @@ public sealed class CommandContext
             Engine.PubSub.PublishKeyspaceEvent(Settings.NotifyKeyspaceEvents, name, key, database.Index);
         }
     }
+
+    /// <summary>Publishes the events of a key whose value was replaced as a whole. <paramref name="before"/> is the old <see cref="TypeAt"/>; without one nothing is published.</summary>
+    internal void NotifyOverwrite(Database database, ReadOnlySpan<byte> key, DataType? before)
+    {
+        if (before is { } type)
+        {
+            Engine.KeyChanges.AnnounceOverwrite(database, key, type);
+        }
+    }
+
+    /// <summary>For <see cref="NotifyOverwrite"/>: the type of a key that was looked up. Null if the key is missing, or those events are off.</summary>
+    internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
+        Engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 
     /// <summary>The running command is not propagated, whatever it changed.</summary>
     public void PropagateNothing() => Engine.Propagation.Suppress();
@@ -282,6 +297,22 @@ public sealed class CommandContext
         return false;
     }
 
+    private Entry LookupCounted(ReadOnlySpan<byte> key)
+    {
+        Entry entry = Lookup(key);
+        if (entry.Exists)
+        {
+            Engine.Statistics.KeyspaceHits++;
+        }
+        else
+        {
+            Engine.Statistics.KeyspaceMisses++;
+            NotifyKeyspaceEvent(KeyspaceEvents.KeyMiss, "keymiss"u8, key);
+        }
+
+        return entry;
+    }
+
     private Entry Lookup(ReadOnlySpan<byte> key) => Lookup(Database, key);
 
     private Entry Lookup(Database database, ReadOnlySpan<byte> key)
@@ -307,7 +338,7 @@ public sealed class CommandContext
         return default;
     }
 
-    /// <summary>A hash after some of its fields that have expired were removed, on a master; the rest is hidden by <see cref="Handlers.Hashes.HashLookup.ReadHash"/>.</summary>
+    /// <summary>A hash after some of its fields that have expired were removed, on a master; the rest is hidden by <see cref="HashLookup.ReadHash"/>.</summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
         if (!MayDropFields || IsReplicated || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))

@@ -115,6 +115,18 @@ public sealed class PubSubHub
         }
     }
 
+    /// <summary>Whether it is worth collecting the names of fields for <see cref="PublishFieldEvent"/>.</summary>
+    internal bool WantsFieldEvents(KeyspaceEvents configured) =>
+        (configured & KeyspaceEvents.FieldChannels) != 0 && (configured & KeyspaceEvents.Hash) != 0 && (_channels.Count > 0 || _patterns.Count > 0);
+
+    internal void PublishFieldEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, int database)
+    {
+        if (!_isSilent(key))
+        {
+            FieldEventMessages.Publish(this, configured, name, key, fields, database);
+        }
+    }
+
     /// <summary>Keeps the messages for a session until <see cref="EndReply"/>, so that none stands in the middle of its reply.</summary>
     internal void BeginReply(ClientSession session) => _replying = session;
 

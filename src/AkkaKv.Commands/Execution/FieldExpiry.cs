@@ -16,6 +16,8 @@ internal sealed class FieldExpiry(CommandEngine engine)
 
     private readonly KeyBuffer _key = new();
 
+    private bool WantsNames => engine.PubSub.WantsFieldEvents(engine.Settings.NotifyKeyspaceEvents);
+
     /// <summary>Removes some fields of a hash that have expired, the earliest ones first. Returns the hash's entry, which is missing if that was the last field.</summary>
     public Entry RemoveSome(Database database, ReadOnlySpan<byte> key, long nowMs)
     {
@@ -39,7 +41,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
         engine.Propagation.AddArgument("HDEL"u8);
         engine.Propagation.AddArgument(key);
         engine.Propagation.AddArgument(field);
-        End(database, key, 1, isEmptied: hash.View.Count == 0);
+        End(database, key, 1, WantsNames ? [field.ToArray()] : null, isEmptied: hash.View.Count == 0);
     }
 
     /// <summary>Removes expired fields that nobody asks for, of the hash whose turn it is; they go out as one command. Returns false if there is none.</summary>
@@ -80,16 +82,19 @@ internal sealed class FieldExpiry(CommandEngine engine)
         propagation.AddRemoval(database.Index, 2 + count);
         propagation.AddArgument("HDEL"u8);
         propagation.AddArgument(name);
-        hash.RemoveExpired(nowMs, count, ref propagation, static (ref Propagation it, HashField field) =>
+        Removal removal = new(propagation, WantsNames ? [] : null);
+        hash.RemoveExpired(nowMs, count, ref removal, static (ref Removal it, HashField field) =>
         {
             Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-            it.AddArgument(field.Name.AsBytes(scratch));
+            ReadOnlySpan<byte> fieldName = field.Name.AsBytes(scratch);
+            it.Propagation.AddArgument(fieldName);
+            it.Names?.Add(fieldName.ToArray());
         });
-        End(database, name, count, isEmptied: hash.View.Count == 0);
+        End(database, name, count, removal.Names, isEmptied: hash.View.Count == 0);
         return count;
     }
 
-    private void End(Database database, ReadOnlySpan<byte> key, int count, bool isEmptied)
+    private void End(Database database, ReadOnlySpan<byte> key, int count, List<byte[]>? names, bool isEmptied)
     {
         if (isEmptied)
         {
@@ -100,6 +105,11 @@ internal sealed class FieldExpiry(CommandEngine engine)
         engine.Propagation.Changes += count;
         engine.KeyChanges.KeyChanged(by: null, database, key);
         Notify(KeyspaceEvents.Hash, "hexpired"u8, key, database);
+        if (names is not null)
+        {
+            engine.PubSub.PublishFieldEvent(engine.Settings.NotifyKeyspaceEvents, "hexpired"u8, key, names, database.Index);
+        }
+
         if (isEmptied)
         {
             Notify(KeyspaceEvents.Generic, "del"u8, key, database);
@@ -114,4 +124,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
             engine.PubSub.PublishKeyspaceEvent(wanted, name, key, database.Index);
         }
     }
+
+    /// <summary>Where the names of removed fields go: into HDEL, and into a list if field events are published.</summary>
+    private readonly record struct Removal(Propagation Propagation, List<byte[]>? Names);
 }

@@ -7,6 +7,9 @@ namespace AkkaKv.Commands.Execution;
 /// <summary>Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, MIGRATE and slot imports.</summary>
 public sealed class KeyChanges(CommandEngine engine)
 {
+    /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
+    internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
+
     /// <summary>A key was changed or removed, by a connection's command or (null) by expiry or eviction: whoever watches, awaits or caches it must know.</summary>
     internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
@@ -40,7 +43,7 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.Slots.Imports.KeysRemoved();
     }
 
-    /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being.</summary>
+    /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being, or that a STORE command replaces.</summary>
     internal void WatchNewKeys()
     {
         bool isWanted = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) != 0;
@@ -51,6 +54,27 @@ public sealed class KeyChanges(CommandEngine engine)
             {
                 engine.Store[i].KeyAdded += AnnounceNewKey;
             }
+
+            engine.Store[i].KeyReplaced -= AnnounceOverwrite;
+            if (AnnouncesOverwrites)
+            {
+                engine.Store[i].KeyReplaced += AnnounceOverwrite;
+            }
+        }
+    }
+
+    /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key that has just got a whole new value in the place of one of type <paramref name="before"/>.</summary>
+    internal void AnnounceOverwrite(Database database, ReadOnlySpan<byte> key, DataType before)
+    {
+        KeyspaceEvents wanted = engine.Settings.NotifyKeyspaceEvents;
+        if ((wanted & KeyspaceEvents.Overwritten) != 0)
+        {
+            engine.PubSub.PublishKeyspaceEvent(wanted, "overwritten"u8, key, database.Index);
+        }
+
+        if ((wanted & KeyspaceEvents.TypeChanged) != 0 && database.Find(key).Type != before)
+        {
+            engine.PubSub.PublishKeyspaceEvent(wanted, "type_changed"u8, key, database.Index);
         }
     }
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>Which keyspace events are published (<c>notify-keyspace-events</c>); each has its letter.</summary>
@@ -51,24 +49,64 @@ public enum KeyspaceEvents
     /// <summary>n: new keys; not part of A.</summary>
     NewKey = 1 << 13,
 
-    /// <summary>A: all of g$lshzxetd.</summary>
-    All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module,
+    /// <summary>a: arrays. The letter is accepted, but no such type exists here.</summary>
+    Array = 1 << 14,
+
+    /// <summary>o: keys whose value is replaced as a whole; not part of A.</summary>
+    Overwritten = 1 << 15,
+
+    /// <summary>c: keys that get a value of another type; not part of A.</summary>
+    TypeChanged = 1 << 16,
+
+    /// <summary>S: on <c>__subkeyspace@db__:key</c>, with the fields of a hash.</summary>
+    Subkeyspace = 1 << 17,
+
+    /// <summary>T: on <c>__subkeyevent@db__:event</c>, with the fields.</summary>
+    Subkeyevent = 1 << 18,
+
+    /// <summary>I: on <c>__subkeyspaceitem@db__:key\nfield</c>, once for each field.</summary>
+    SubkeyspaceItem = 1 << 19,
+
+    /// <summary>V: on <c>__subkeyspaceevent@db__:event|key</c>, with the fields.</summary>
+    SubkeyspaceEvent = 1 << 20,
+
+    /// <summary>The channels that name fields.</summary>
+    FieldChannels = Subkeyspace | Subkeyevent | SubkeyspaceItem | SubkeyspaceEvent,
+
+    /// <summary>A: all of g$lshzxetda.</summary>
+    All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module | Array,
 }
 
 /// <summary>The letters of <see cref="KeyspaceEvents"/>.</summary>
 public static class KeyspaceEventLetters
 {
-    private static readonly (char Letter, KeyspaceEvents Event)[] Letters =
-    [
-        ('g', KeyspaceEvents.Generic), ('$', KeyspaceEvents.String), ('l', KeyspaceEvents.List), ('s', KeyspaceEvents.Set),
-        ('h', KeyspaceEvents.Hash), ('z', KeyspaceEvents.SortedSet), ('x', KeyspaceEvents.Expired), ('e', KeyspaceEvents.Evicted),
-        ('t', KeyspaceEvents.Stream), ('d', KeyspaceEvents.Module),
-    ];
+    private const string InAll = "g$lshzxetda";
 
-    private static readonly (char Letter, KeyspaceEvents Event)[] LettersBesideAll =
-    [
-        ('K', KeyspaceEvents.Keyspace), ('E', KeyspaceEvents.Keyevent), ('m', KeyspaceEvents.KeyMiss), ('n', KeyspaceEvents.NewKey),
-    ];
+    private static readonly Dictionary<char, KeyspaceEvents> Letters = new()
+    {
+        ['A'] = KeyspaceEvents.All,
+        ['g'] = KeyspaceEvents.Generic,
+        ['$'] = KeyspaceEvents.String,
+        ['l'] = KeyspaceEvents.List,
+        ['s'] = KeyspaceEvents.Set,
+        ['h'] = KeyspaceEvents.Hash,
+        ['z'] = KeyspaceEvents.SortedSet,
+        ['x'] = KeyspaceEvents.Expired,
+        ['e'] = KeyspaceEvents.Evicted,
+        ['t'] = KeyspaceEvents.Stream,
+        ['d'] = KeyspaceEvents.Module,
+        ['a'] = KeyspaceEvents.Array,
+        ['K'] = KeyspaceEvents.Keyspace,
+        ['E'] = KeyspaceEvents.Keyevent,
+        ['m'] = KeyspaceEvents.KeyMiss,
+        ['n'] = KeyspaceEvents.NewKey,
+        ['o'] = KeyspaceEvents.Overwritten,
+        ['c'] = KeyspaceEvents.TypeChanged,
+        ['S'] = KeyspaceEvents.Subkeyspace,
+        ['T'] = KeyspaceEvents.Subkeyevent,
+        ['I'] = KeyspaceEvents.SubkeyspaceItem,
+        ['V'] = KeyspaceEvents.SubkeyspaceEvent,
+    };
 
     /// <summary>Reads letters; false when one has no meaning.</summary>
     public static bool TryParse(string letters, out KeyspaceEvents events)
@@ -76,14 +114,7 @@ public static class KeyspaceEventLetters
         events = KeyspaceEvents.None;
         foreach (char letter in letters)
         {
-            if (letter == 'A')
-            {
-                events |= KeyspaceEvents.All;
-                continue;
-            }
-
-            KeyspaceEvents found = Letters.Concat(LettersBesideAll).FirstOrDefault(pair => pair.Letter == letter).Event;
-            if (found == KeyspaceEvents.None)
+            if (!Letters.TryGetValue(letter, out KeyspaceEvents found))
             {
                 return false;
             }
@@ -94,31 +125,15 @@ public static class KeyspaceEventLetters
         return true;
     }
 
-    /// <summary>The letters as CONFIG GET shows them.</summary>
-    public static string Format(KeyspaceEvents events)
-    {
-        var text = new StringBuilder();
-        if ((events & KeyspaceEvents.All) == KeyspaceEvents.All)
-        {
-            text.Append('A');
-        }
-        else
-        {
-            Append(text, Letters, events);
-        }
+    /// <summary>The letters as CONFIG GET shows them at redis-version 7.0, where A does not need a.</summary>
+    public static string Format(KeyspaceEvents events) =>
+        ((events | KeyspaceEvents.Array).HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("KEmnocSTIV", events);
 
-        Append(text, LettersBesideAll, events);
-        return text.ToString();
-    }
+    /// <summary>
+    /// The letters in the order of Redis 8.8. Redis leaves n, o and c out beside A. They stay here, because CONFIG REWRITE and the other nodes of a shard get this text.
+    /// </summary>
+    public static string FormatAsRedis8(KeyspaceEvents events) =>
+        (events.HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("nocKEmSTIV", events);
 
-    private static void Append(StringBuilder text, (char Letter, KeyspaceEvents Event)[] letters, KeyspaceEvents events)
-    {
-        foreach ((char letter, KeyspaceEvents single) in letters)
-        {
-            if ((events & single) != 0)
-            {
-                text.Append(letter);
-            }
-        }
-    }
+    private static string Select(string letters, KeyspaceEvents events) => string.Concat(letters.Where(letter => (events & Letters[letter]) != 0));
 }

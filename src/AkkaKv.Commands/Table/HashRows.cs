@@ -75,6 +75,24 @@ internal static class HashRows
             Syntax = "key.key",
             Complexity = "O(N)",
         },
+        new("hgetdel", -5, "8.0.0", Write | Fast, FieldGetAndChangeCommands.GetAndDelete)
+        {
+            Categories = AclCategories.Hash,
+            Keys = [KeySpec.Range("RW access delete", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Returns the values of fields and removes the fields.",
+            Syntax = "key.key FIELDS=fields{numfields.int field+}",
+            Complexity = "O(N)",
+        },
+        new("hgetex", -5, "8.0.0", Write | Fast, FieldGetAndChangeCommands.GetAndExpire)
+        {
+            Categories = AclCategories.Hash,
+            Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Returns the values of fields and changes their expiry.",
+            Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] FIELDS=fields{numfields.int field+}",
+            Complexity = "O(N)",
+        },
         new("hincrby", 4, "2.0.0", Write | DenyOom | Fast, FieldCounterCommands.Increment)
         {
             Categories = AclCategories.Hash,
@@ -207,6 +225,15 @@ internal static class HashRows
             Summary = "Sets fields and counts the new ones.",
             Syntax = "key.key field_value{field value}+",
             Complexity = "O(1)",
+        },
+        new("hsetex", -6, "8.0.0", Write | DenyOom | Fast, SetWithExpiryCommand.Execute)
+        {
+            Categories = AclCategories.Hash,
+            Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Sets fields, with conditions and expiry.",
+            Syntax = "key.key [key-condition(nx!NX|xx!XX)^9.0.0] [condition(fnx!FNX|fxx!FXX)] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)] FIELDS=fields{numfields.int data{field value}+}",
+            Complexity = "O(N)",
         },
         new("hsetnx", 4, "2.0.0", Write | DenyOom | Fast, FieldWriteCommands.SetIfAbsent)
         {

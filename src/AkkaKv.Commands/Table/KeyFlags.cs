@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.Strings;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
@@ -9,7 +10,9 @@ internal static class KeyFlags
     /// <summary>The flags of a specification as they hold for this request: SET reads with GET only, BITFIELD writes only with SET or INCRBY.</summary>
     public static string For(CommandRow row, KeySpec spec, in Arguments request) => row.Name switch
     {
-        "set" => HasWord(request, 3, "GET"u8) ? "RW access update" : "OW update",
+        "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
+            : StringOptions.TryParseSet(request, out StringOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
+        "delex" => request.Count > 2 ? "RW delete" : "RM delete",
         "bitfield" => OnlyGets(request) ? "RO access" : "RW access update",
         _ => spec.Flags,
     };

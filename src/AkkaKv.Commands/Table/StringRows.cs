@@ -35,6 +35,33 @@ internal static class StringRows
             Syntax = "key.key decrement.int",
             Complexity = "O(1)",
         },
+        new("delex", -2, "8.4.0", Write | Fast, CompareCommands.DeleteIf)
+        {
+            Categories = AclCategories.String,
+            Keys = [KeySpec.Range("RW delete variable_flags", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Removes a key, with a condition on its value or digest.",
+            Syntax = "key.key [condition(IFEQ=ifeq-value|IFNE=ifne-value|IFDEQ=ifdeq-digest|IFDNE=ifdne-digest)]",
+            Complexity = "O(N)",
+        },
+        new("delifeq", 3, "9.0.0", Write | Fast, CompareCommands.DeleteIfEqual)
+        {
+            Categories = AclCategories.String,
+            Keys = [KeySpec.Range("RM delete", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Removes a string if it has the given value.",
+            Syntax = "key.key value",
+            Complexity = "O(N)",
+        },
+        new("digest", 2, "8.4.0", ReadOnly | Fast, CompareCommands.Digest)
+        {
+            Categories = AclCategories.String,
+            Keys = [KeySpec.Range("RO access", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Returns the XXH3 digest of a string.",
+            Syntax = "key.key",
+            Complexity = "O(N)",
+        },
         new("get", 2, "1.0.0", ReadOnly | Fast, ReadCommands.Get)
         {
             Categories = AclCategories.String,
@@ -108,6 +135,15 @@ internal static class StringRows
             Syntax = "key.key increment.double",
             Complexity = "O(1)",
         },
+        new("increx", -2, "8.8.0", Write | DenyOom | Fast, BoundedIncrementCommand.Execute)
+        {
+            Categories = AclCategories.String,
+            Keys = [KeySpec.Range("RW access update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Adds to a number within bounds, and changes its expiry.",
+            Syntax = "key.key [increment(BYFLOAT=float.double|BYINT=integer.int)] [saturate!SATURATE] [LBOUND=lowerbound] [UBOUND=upperbound] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)] [enx!ENX]",
+            Complexity = "O(1)",
+        },
         new("lcs", -3, "7.0.0", ReadOnly, LcsCommand.Run)
         {
             Categories = AclCategories.String,
@@ -137,6 +173,16 @@ internal static class StringRows
             Syntax = "key_value{key.key value}+",
             Complexity = "O(N)",
         },
+        new("msetex", -4, "8.4.0", Write | DenyOom, ManyKeysCommands.MultiSetWithExpiry)
+        {
+            Categories = AclCategories.String,
+            Keys = [KeySpec.Counted("OW update", 1, numberIndex: 0, firstKey: 1, step: 2)],
+            Routing = Route.Split(MergeBy.First),
+            Summary = "Sets several strings at once, with a condition and a common expiry.",
+            Tips = "request_policy:multi_shard response_policy:all_succeeded",
+            Syntax = "numkeys.int data{key.key value}+ [condition(nx!NX|xx!XX)] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)]",
+            Complexity = "O(N)",
+        },
         new("msetnx", -3, "1.0.1", Write | DenyOom, ManyKeysCommands.MultiSetIfAbsent)
         {
             Categories = AclCategories.String,
@@ -162,7 +208,7 @@ internal static class StringRows
             Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new SearchIndex(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Sets the string at a key, with conditions and expiry.",
-            Syntax = "key.key value [condition(nx!NX|xx!XX)^2.6.12] [get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",
+            Syntax = "key.key value [condition(nx!NX|xx!XX|IFEQ=ifeq-value^8.4.0|IFNE=ifne-value^8.4.0|IFDEQ=ifdeq-digest^8.4.0|IFDNE=ifdne-digest^8.4.0)^2.6.12] [get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",
             Complexity = "O(1)",
         },
         new("setex", 4, "2.0.0", Write | DenyOom, SetCommands.SetWithSeconds)

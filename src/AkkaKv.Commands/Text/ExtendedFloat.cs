@@ -28,6 +28,9 @@ public readonly struct ExtendedFloat
         IsInfinite = isInfinite;
     }
 
+    /// <summary>The largest finite number.</summary>
+    public static ExtendedFloat MaxValue => new(false, ulong.MaxValue, MaxExponent);
+
     /// <summary>The value is an infinity: "inf" was read, or a sum left the range.</summary>
     public bool IsInfinite { get; }
 
@@ -102,6 +105,21 @@ public readonly struct ExtendedFloat
         int exponent = Math.Min(left._exponent, right._exponent);
         BigInteger sum = left.Scaled(exponent) + right.Scaled(exponent);
         return Round(sum.Sign < 0, BigInteger.Abs(sum), exponent, false);
+    }
+
+    /// <summary>The number with the other sign.</summary>
+    public static ExtendedFloat operator -(ExtendedFloat value) => new(!value._negative, value._mantissa, value._exponent, value.IsInfinite);
+
+    /// <summary>Whether this number is less than <paramref name="other"/>; either may be infinite.</summary>
+    public bool IsBelow(ExtendedFloat other)
+    {
+        if (IsInfinite && other.IsInfinite)
+        {
+            return _negative && !other._negative;
+        }
+
+        // The difference of two numbers that are not equal never rounds to zero.
+        return this + -other is { IsNegative: true, IsZero: false };
     }
 
     /// <summary>

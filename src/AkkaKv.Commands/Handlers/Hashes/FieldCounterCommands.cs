@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Strings;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
@@ -38,8 +37,7 @@ internal static class FieldCounterCommands
 
         Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
         System.Buffers.Text.Utf8Formatter.TryFormat(sum, digits, out int length);
-        Store(context, key, entry, digits[..length]);
-        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, "hincrby"u8, key);
+        Store(context, key, entry, digits[..length], "hincrby"u8);
         context.Reply.Integer(sum);
     }
 
@@ -81,8 +79,7 @@ internal static class FieldCounterCommands
         }
 
         byte[] text = value.ToHumanText();
-        Store(context, key, entry, text);
-        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, "hincrbyfloat"u8, key);
+        Store(context, key, entry, text, "hincrbyfloat"u8);
         context.Reply.Bulk(text);
         PropagatedForm.SetField(context, key, field, text, expireAtMs);
     }
@@ -105,9 +102,9 @@ internal static class FieldCounterCommands
         return entry.Exists && context.ReadHash(entry).TryGet(field, out value, out expireAtMs);
     }
 
-    private static void Store(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> value)
+    private static void Store(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> value, ReadOnlySpan<byte> eventName)
     {
         context.OpenHash(key, entry).Set(context.Args[2], value, keepsExpiry: true);
-        context.SignalModified(key);
+        context.ChangedFields.Only(2).End(eventName);
     }
 }

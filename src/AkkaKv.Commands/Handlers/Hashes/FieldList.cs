@@ -2,9 +2,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>FIELDS n field…, at the end of the commands on fields that expire.</summary>
+/// <summary>FIELDS n field…, at a fixed place at the end of a command.</summary>
 internal static class FieldList
 {
+    /// <summary>The error for a number that is none or below 1, except in the HEXPIRE family.</summary>
+    public const string NoCount = "ERR Number of fields must be a positive integer";
+
     /// <summary>Reads the words before the fields; <paramref name="first"/> is the first field's argument. On failure the error is written and false returned.</summary>
     /// <param name="context">The command.</param>
     /// <param name="at">Where FIELDS must stand.</param>
@@ -13,7 +16,9 @@ internal static class FieldList
     public static bool TryRead(CommandContext context, int at, string noCount, out int first)
     {
         first = at + 2;
-        if (!context.IsWord(at, "FIELDS"u8))
+
+        // Valkey takes any word here, and propagates it.
+        if (!context.IsWord(at, "FIELDS"u8) && !context.IsReplicated)
         {
             context.Reply.Error("ERR Mandatory argument FIELDS is missing or not at the right position"u8);
             return false;

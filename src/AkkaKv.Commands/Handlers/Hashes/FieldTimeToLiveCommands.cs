@@ -20,7 +20,7 @@ internal static class FieldTimeToLiveCommands
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)
     {
         if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry)
-            || !FieldList.TryRead(context, 2, "ERR Number of fields must be a positive integer", out int first))
+            || !FieldList.TryRead(context, 2, FieldList.NoCount, out int first))
         {
             return;
         }

@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 
@@ -41,8 +40,7 @@ internal static class FieldWriteCommands
         }
 
         hash.Set(context.Args[2], context.Args[3]);
-        context.SignalModified(key);
-        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, "hset"u8, key);
+        context.ChangedFields.Only(2).End("hset"u8);
         context.Reply.Integer(1);
     }
 
@@ -56,7 +54,7 @@ internal static class FieldWriteCommands
         }
 
         entry = context.DropExpiredFields(key, entry, 2, 1);
-        int deleted = 0;
+        ChangedFields deleted = context.ChangedFields.Begin();
         bool isEmptied = false;
         if (entry.Exists)
         {
@@ -65,24 +63,18 @@ internal static class FieldWriteCommands
             {
                 if (hash.Remove(context.Args[i]))
                 {
-                    deleted++;
+                    deleted.Add(i);
                     isEmptied = hash.View.Count == 0;
                 }
             }
         }
 
-        if (deleted > 0)
+        if (deleted.Count > 0)
         {
-            context.SignalModified(key);
-            context.SignalChanged(deleted - 1);
-            context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, "hdel"u8, key);
-            if (isEmptied)
-            {
-                context.RemoveEmptied(key);
-            }
+            deleted.EndRemoval(isEmptied);
         }
 
-        context.Reply.Integer(deleted);
+        context.Reply.Integer(deleted.Count);
     }
 
     private static bool TrySetAll(CommandContext context, out int added)
@@ -100,14 +92,14 @@ internal static class FieldWriteCommands
             return false;
         }
 
+        ChangedFields changed = context.ChangedFields.Begin();
         for (int i = 2; i < context.Args.Count; i += 2)
         {
             added += hash.Set(context.Args[i], context.Args[i + 1]) ? 1 : 0;
+            changed.Add(i);
         }
 
-        context.SignalModified(key);
-        context.SignalChanged((context.Args.Count / 2) - 2);
-        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, "hset"u8, key);
+        changed.End("hset"u8);
         return true;
     }
 }

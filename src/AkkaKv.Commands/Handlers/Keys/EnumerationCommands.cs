@@ -44,7 +44,7 @@ internal static class EnumerationCommands
     public static void Scan(CommandContext context)
     {
         context.Engine.Propagation.SendSeparately();
-        if (!ScanCursor.TryParse(context.Args[1], out ulong cursor))
+        if (!ScanCursor.TryParse(context.Args[1], context.Settings.RepliesAsRedis8, out ulong cursor))
         {
             context.Reply.Error("ERR invalid cursor"u8);
             return;

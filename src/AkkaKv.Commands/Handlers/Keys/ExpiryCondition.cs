@@ -26,6 +26,14 @@ public enum ExpiryConditions
 /// <summary>Reads and applies <see cref="ExpiryConditions"/>.</summary>
 public static class ExpiryCondition
 {
+    /// <summary>The condition that a word names; <see cref="ExpiryConditions.None"/> for any other word.</summary>
+    public static ExpiryConditions Of(ReadOnlySpan<byte> word) =>
+        Ascii.EqualsIgnoreCase(word, "NX"u8) ? ExpiryConditions.IfNone
+        : Ascii.EqualsIgnoreCase(word, "XX"u8) ? ExpiryConditions.IfAny
+        : Ascii.EqualsIgnoreCase(word, "GT"u8) ? ExpiryConditions.IfLater
+        : Ascii.EqualsIgnoreCase(word, "LT"u8) ? ExpiryConditions.IfEarlier
+        : ExpiryConditions.None;
+
     /// <summary>Reads the conditions from argument <paramref name="first"/> on.</summary>
     /// <returns>Null, or the whole error reply.</returns>
     public static string? Parse(in Arguments arguments, int first, out ExpiryConditions conditions)
@@ -34,12 +42,7 @@ public static class ExpiryCondition
         for (int i = first; i < arguments.Count; i++)
         {
             ReadOnlySpan<byte> word = arguments[i];
-            ExpiryConditions condition =
-                Ascii.EqualsIgnoreCase(word, "NX"u8) ? ExpiryConditions.IfNone
-                : Ascii.EqualsIgnoreCase(word, "XX"u8) ? ExpiryConditions.IfAny
-                : Ascii.EqualsIgnoreCase(word, "GT"u8) ? ExpiryConditions.IfLater
-                : Ascii.EqualsIgnoreCase(word, "LT"u8) ? ExpiryConditions.IfEarlier
-                : ExpiryConditions.None;
+            ExpiryConditions condition = Of(word);
             if (condition == ExpiryConditions.None)
             {
                 // Redis quotes the word as a C string: what stands behind a zero byte is not shown.

@@ -43,11 +43,13 @@ internal static class NamingCommands
             return true;
         }
 
+        DataType? before = context.TypeAt(context.Database, to);
         context.Database.Rename(from, to);
         context.SignalModified(from);
         context.SignalModified(to);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "rename_from"u8, from);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "rename_to"u8, to);
+        context.NotifyOverwrite(context.Database, to, before);
         renamed = true;
         return true;
     }
@@ -104,6 +106,7 @@ internal static class NamingCommands
             return;
         }
 
+        DataType? before = context.TypeAt(target, to);
         context.Database.CopyTo(from, target, to);
         if (isThere)
         {
@@ -114,6 +117,7 @@ internal static class NamingCommands
         context.Touch(target.Find(to));
         context.SignalModified(target, to);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "copy_to"u8, to, target);
+        context.NotifyOverwrite(target, to, before);
         context.Reply.Integer(1);
     }
 

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Commands.Handlers.Keys;
 
 /// <summary>
@@ -6,6 +8,21 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// </summary>
 public static class ScanCursor
 {
+    /// <summary>Reads a cursor at either redis-version. Redis 8.8 skips leading white space, and refuses an empty text and plain negative numbers.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, bool asRedis8, out ulong cursor)
+    {
+        if (!asRedis8)
+        {
+            return TryParse(text, out cursor);
+        }
+
+        cursor = 0;
+        int end = text.IndexOf((byte)0);
+        text = end < 0 ? text : text[..end];
+        ReadOnlySpan<byte> number = text.TrimStart(" \t\n\v\f\r"u8);
+        return !number.IsEmpty && !(DecimalNumber.TryParse(text, out long signed) && signed < 0) && TryParse(number, out cursor);
+    }
+
     /// <summary>Reads the whole <paramref name="text"/>; false is Redis's "invalid cursor".</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ulong cursor)
     {

@@ -1,9 +1,11 @@
+using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>MSET and MSETNX.</summary>
+/// <summary>MSET, MSETNX and MSETEX.</summary>
 internal static class ManyKeysCommands
 {
     /// <summary>MSET key value…: sets all, whatever they were.</summary>
@@ -35,6 +37,68 @@ internal static class ManyKeysCommands
 
         SetAll(context);
         context.Reply.Integer(1);
+    }
+
+    /// <summary>MSETEX n key value… [NX | XX] [EX | PX | EXAT | PXAT time | KEEPTTL]: 1 if all were set, 0 if none. Replicas receive a SET for each key.</summary>
+    public static void MultiSetWithExpiry(CommandContext context)
+    {
+        if (!TryReadOptions(context, out int end, out StringOptions options) || !SetCommands.TryReadExpiry(context, options, out long expireAtMs))
+        {
+            return;
+        }
+
+        for (int i = 2; i < end && options.Has(StringFlags.IfAbsent | StringFlags.IfPresent); i += 2)
+        {
+            if (options.Has(context.LookupWrite(context.Args[i]).Exists ? StringFlags.IfAbsent : StringFlags.IfPresent))
+            {
+                context.Reply.Integer(0);
+                return;
+            }
+        }
+
+        bool keepsExpiry = options.Has(StringFlags.KeepExpiry);
+        for (int i = 2; i < end; i += 2)
+        {
+            ReadOnlySpan<byte> key = context.Args[i];
+            Entry old = context.LookupWrite(key);
+            context.ReplaceString(key, context.Args[i + 1], keepsExpiry && old.Exists ? old.ExpireAtMs : expireAtMs);
+            PropagatedForm.Set(context, key, context.Args[i + 1], expireAtMs, keepsExpiry);
+            if (options.HasExpiry)
+            {
+                // Redis has this event first here, and last for SET.
+                context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
+            }
+
+            context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
+        }
+
+        context.Reply.Integer(1);
+    }
+
+    /// <summary>Reads MSETEX's number and options; <paramref name="end"/> is the argument behind the last value. False when an error was answered.</summary>
+    private static bool TryReadOptions(CommandContext context, out int end, out StringOptions options)
+    {
+        (end, options) = (0, default);
+        if (!DecimalNumber.TryParse(context.Args[1], out long count) || count is < 1 or > int.MaxValue)
+        {
+            context.Reply.Error("ERR invalid numkeys value"u8);
+            return false;
+        }
+
+        if (count * 2 > context.Args.Count - 2)
+        {
+            context.Reply.Error("ERR wrong number of key-value pairs"u8);
+            return false;
+        }
+
+        end = 2 + ((int)count * 2);
+        if (!StringOptions.TryParseMultiSet(context.Args, end, mixesTimes: context.IsReplicated, out options))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+            return false;
+        }
+
+        return true;
     }
 
     private static bool IsComplete(CommandContext context)

@@ -9,6 +9,23 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// </summary>
 internal static class PropagatedForm
 {
+    /// <summary>SET as Redis 7.0 knows it, for a value that a newer command or option has stored. With <paramref name="keepsExpiry"/> the time does not count.</summary>
+    public static void Set(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs, bool keepsExpiry)
+    {
+        if (keepsExpiry)
+        {
+            SetKeepingExpiry(context, key, value);
+        }
+        else if (expireAtMs == Database.NoExpiry)
+        {
+            context.PropagateInstead("SET"u8, key, value);
+        }
+        else
+        {
+            SetWithExpiry(context, key, value, expireAtMs);
+        }
+    }
+
     /// <summary>SET key value PXAT time: whatever set a value with an expiry.</summary>
     public static void SetWithExpiry(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
@@ -38,11 +55,15 @@ internal static class PropagatedForm
         context.PropagateArgument(key);
         context.PropagateArgument(field);
         context.PropagateArgument(value);
-        if (expireAtMs == Database.NoExpiry)
+        if (expireAtMs != Database.NoExpiry)
         {
-            return;
+            ExpireField(context, key, field, expireAtMs);
         }
+    }
 
+    /// <summary>HPEXPIREAT key time FIELDS 1 field.</summary>
+    public static void ExpireField(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, long expireAtMs)
+    {
         context.PropagateInstead(6);
         context.PropagateArgument("HPEXPIREAT"u8);
         context.PropagateArgument(key);

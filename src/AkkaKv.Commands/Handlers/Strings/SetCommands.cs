@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>SET and its older forms: SETNX, SETEX, PSETEX, GETSET.</summary>
 internal static class SetCommands
 {
-    /// <summary>SET key value [NX | XX] [GET] [EX | PX | EXAT | PXAT time | KEEPTTL].</summary>
+    /// <summary>SET key value [NX | XX | IFEQ value | IFNE value | IFDEQ digest | IFDNE digest] [GET] [EX | PX | EXAT | PXAT time | KEEPTTL].</summary>
     public static void Set(CommandContext context)
     {
         if (context.Args.Count == 3)
@@ -39,44 +39,75 @@ internal static class SetCommands
             return;
         }
 
+        // GET and the comparisons need a string; otherwise any value is replaced.
         bool returnsOld = options.Has(StringFlags.ReturnOld);
-        if (returnsOld && !ReadCommands.TryReplyValue(context))
+        Entry old = returnsOld ? context.LookupRead(key) : context.LookupWrite(key);
+        if (((returnsOld || options.ComparedArgument != 0) && !context.IsStringOrMissing(old)) || !TryTest(context, options, old, out bool holds))
         {
             return;
         }
 
-        Entry old = context.LookupWrite(key);
-        if (options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent))
+        bool existed = old.Exists;
+        expireAtMs = existed && options.Has(StringFlags.KeepExpiry) ? old.ExpireAtMs : expireAtMs;
+        if (returnsOld && existed)
         {
-            if (!returnsOld)
+            ReadCommands.Reply(context, old);
+        }
+        else if (returnsOld || !holds)
+        {
+            context.Reply.NullBulk();
+        }
+
+        if (!holds)
+        {
+            return;
+        }
+
+        Store(context, options, existed, expireAtMs);
+        if (!returnsOld)
+        {
+            context.Reply.Ok();
+        }
+    }
+
+    /// <summary>Whether the conditions hold for the old value. False when an error was answered.</summary>
+    private static bool TryTest(CommandContext context, in StringOptions options, Entry old, out bool holds)
+    {
+        holds = !options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent | StringFlags.IfEqual | StringFlags.IfDigestEqual);
+        return !holds || !old.Exists || options.ComparedArgument == 0
+            || ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds);
+    }
+
+    private static void Store(CommandContext context, in StringOptions options, bool existed, long expireAtMs)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        ReadOnlySpan<byte> value = context.Args[2];
+
+        // Redis 7.0 stores such a key, and lets it expire.
+        if (options.HasExpiry && context.Settings.RepliesAsRedis8 && ExpiryChange.IsAlreadyPast(context, expireAtMs))
+        {
+            if (existed)
             {
-                context.Reply.NullBulk();
+                ExpiryChange.Delete(context, key);
             }
 
             return;
         }
 
-        if (options.Has(StringFlags.KeepExpiry) && old.Exists)
-        {
-            expireAtMs = old.ExpireAtMs;
-        }
-
-        ReadOnlySpan<byte> value = context.Args[2];
-        context.StoreString(key, value, expireAtMs);
+        context.ReplaceString(key, value, expireAtMs);
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
-        if (options.HasExpiry)
+        if (options.HasExpiry || options.ComparedArgument != 0)
         {
-            PropagatedForm.SetWithExpiry(context, key, value, expireAtMs);
-            context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
+            PropagatedForm.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringFlags.KeepExpiry));
         }
-        else if (returnsOld)
+        else if (options.Has(StringFlags.ReturnOld))
         {
             PropagatedForm.WithoutWord(context, "GET"u8, first: 3);
         }
 
-        if (!returnsOld)
+        if (options.HasExpiry)
         {
-            context.Reply.Ok();
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
         }
     }
 
@@ -110,7 +141,7 @@ internal static class SetCommands
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        context.StoreString(key, context.Args[2], Database.NoExpiry);
+        context.ReplaceString(key, context.Args[2], Database.NoExpiry);
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
         context.PropagateInstead("SET"u8, key, context.Args[2]);
     }

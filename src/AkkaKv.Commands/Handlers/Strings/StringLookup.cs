@@ -10,14 +10,14 @@ internal static class StringLookup
     public static bool TryReadString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
     {
         entry = context.LookupRead(key);
-        return IsStringOrMissing(context, entry);
+        return context.IsStringOrMissing(entry);
     }
 
     /// <summary>The key for writing; it may be missing. False: it holds no string.</summary>
     public static bool TryWriteString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
     {
         entry = context.LookupWrite(key);
-        return IsStringOrMissing(context, entry);
+        return context.IsStringOrMissing(entry);
     }
 
     /// <summary>The longest value in bytes: proto-max-bulk-len, because what is longer could not be sent. A master's word is not doubted.</summary>
@@ -45,15 +45,24 @@ internal static class StringLookup
         return entry;
     }
 
+    /// <summary>As <see cref="StoreString"/> for a value that owes nothing to the old one, as SET's does and INCR's does not: the key counts as overwritten.</summary>
+    public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    {
+        DataType? before = context.TypeAt(context.Database, key);
+        Entry entry = context.StoreString(key, value, expireAtMs);
+        context.NotifyOverwrite(context.Database, key, before);
+        return entry;
+    }
+
     /// <summary>
-    /// As <see cref="StoreString"/> for a key that was not looked up before: if it has expired, its removal is told first, as for any other access.
+    /// As <see cref="ReplaceString"/> for a key that was not looked up before: if it has expired, its removal is told first, as for any other access.
     /// </summary>
     public static Entry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
-        if (context.Database.ExpiringCount > 0)
+        if (context.Database.ExpiringCount > 0 || context.Engine.KeyChanges.AnnouncesOverwrites)
         {
             context.LookupWrite(key);
-            return context.StoreString(key, value, expireAtMs);
+            return context.ReplaceString(key, value, expireAtMs);
         }
 
         long keys = context.Database.Count;
@@ -82,7 +91,8 @@ internal static class StringLookup
     public static void ReplyInvalidExpiry(this CommandContext context) =>
         context.Reply.Error($"ERR invalid expire time in '{context.Row.FullName}' command");
 
-    private static bool IsStringOrMissing(CommandContext context, Entry entry)
+    /// <summary>The type check of an entry that was looked up.</summary>
+    public static bool IsStringOrMissing(this CommandContext context, Entry entry)
     {
         if (!entry.Exists || entry.Type == DataType.String)
         {

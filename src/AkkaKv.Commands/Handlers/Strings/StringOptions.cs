@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>What SET's and GETEX's words ask for.</summary>
+/// <summary>What the options of SET, MSETEX and GETEX ask for.</summary>
 [Flags]
 public enum StringFlags
 {
@@ -36,13 +36,29 @@ public enum StringFlags
 
     /// <summary>PXAT: Unix time in milliseconds.</summary>
     AtMilliseconds = 256,
+
+    /// <summary>IFEQ: only if the key has this value.</summary>
+    IfEqual = 512,
+
+    /// <summary>IFNE: only if the key is missing or has another value.</summary>
+    IfNotEqual = 1024,
+
+    /// <summary>IFDEQ: only if the key's value has this digest.</summary>
+    IfDigestEqual = 2048,
+
+    /// <summary>IFDNE: only if the key is missing or its value has another digest.</summary>
+    IfDigestNotEqual = 4096,
 }
 
-/// <summary>The options of SET (from argument 3) and GETEX (from argument 2).</summary>
+/// <summary>The options of SET (from argument 3), GETEX (from argument 2) and MSETEX (behind its values).</summary>
 /// <param name="Flags">Which words were there.</param>
 /// <param name="ExpiryArgument">The index of the expiry's number; 0 when there is none.</param>
-public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgument)
+/// <param name="ComparedArgument">The index of the value or digest behind IFEQ and its relatives; 0 when there is none.</param>
+public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
 {
+    private const StringFlags AnyComparison =
+        StringFlags.IfEqual | StringFlags.IfNotEqual | StringFlags.IfDigestEqual | StringFlags.IfDigestNotEqual;
+
     private const StringFlags AnyTime =
         StringFlags.Seconds | StringFlags.Milliseconds | StringFlags.AtSeconds | StringFlags.AtMilliseconds;
 
@@ -60,36 +76,47 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
 
     /// <summary>Reads SET's options; false is Redis's "syntax error". A repeated option counts once, its last number is taken.</summary>
     public static bool TryParseSet(in Arguments arguments, out StringOptions options) =>
-        TryParse(arguments, 3, forSet: true, out options);
+        TryParse(arguments, 3, forSet: true, mixesTimes: false, out options);
 
     /// <summary>Reads GETEX's options; false is Redis's "syntax error".</summary>
     public static bool TryParseGetEx(in Arguments arguments, out StringOptions options) =>
-        TryParse(arguments, 2, forSet: false, out options);
+        TryParse(arguments, 2, forSet: false, mixesTimes: false, out options);
 
-    private static bool TryParse(in Arguments arguments, int first, bool forSet, out StringOptions options)
+    /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
+    /// <param name="arguments">The request.</param>
+    /// <param name="first">The argument behind the last value.</param>
+    /// <param name="mixesTimes">Whether PXAT may follow another time. Of a repeated EX, Redis and Valkey propagate only the last one as PXAT.</param>
+    /// <param name="options">What was read.</param>
+    public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
+        TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringFlags.ReturnOld | AnyComparison);
+
+    /// <summary>The flag of EX, PX, EXAT or PXAT; <see cref="StringFlags.None"/> for any other word.</summary>
+    public static StringFlags TimeOf(ReadOnlySpan<byte> text) => TryReadWord(text, forSet: false, out StringFlags word, out _) ? word & AnyTime : StringFlags.None;
+
+    private static bool TryParse(in Arguments arguments, int first, bool forSet, bool mixesTimes, out StringOptions options)
     {
         StringFlags flags = StringFlags.None;
-        int expiryArgument = 0;
+        int expiryArgument = 0, comparedArgument = 0;
         options = default;
         for (int i = first; i < arguments.Count; i++)
         {
-            if (!TryReadWord(arguments[i], forSet, out StringFlags word, out StringFlags conflicts) || (flags & conflicts) != 0)
+            if (!TryReadWord(arguments[i], forSet, out StringFlags word, out StringFlags conflicts))
+            {
+                return false;
+            }
+
+            flags &= mixesTimes && word == StringFlags.AtMilliseconds ? ~AnyTime : ~StringFlags.None;
+            if ((flags & conflicts) != 0 || ((word & (AnyTime | AnyComparison)) != 0 && ++i == arguments.Count))
             {
                 return false;
             }
 
             flags |= word;
-            if ((word & AnyTime) != 0)
-            {
-                expiryArgument = ++i;
-                if (i == arguments.Count)
-                {
-                    return false;
-                }
-            }
+            expiryArgument = (word & AnyTime) != 0 ? i : expiryArgument;
+            comparedArgument = (word & AnyComparison) != 0 ? i : comparedArgument;
         }
 
-        options = new StringOptions(flags, expiryArgument);
+        options = new StringOptions(flags, expiryArgument, comparedArgument);
         return true;
     }
 
@@ -121,8 +148,12 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
         {
             word = Ascii.EqualsIgnoreCase(text, "GET"u8) ? StringFlags.ReturnOld
                 : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringFlags.KeepExpiry
-                : StringFlags.None;
-            conflicts = word == StringFlags.KeepExpiry ? AnyTime : StringFlags.None;
+                : ValueCondition.Of(text);
+
+            // As in Redis, NX and XX are refused before a comparison, but not behind it.
+            conflicts = word == StringFlags.KeepExpiry ? AnyTime
+                : word == StringFlags.ReturnOld ? StringFlags.None
+                : (AnyComparison | StringFlags.IfAbsent | StringFlags.IfPresent) & ~word;
         }
         else
         {

@@ -1,0 +1,116 @@
+using AkkaKv.Commands.Parameters;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>
+/// The fields that the running command has changed in the hash at argument 1, as positions in its request. Field events name them, and so do the commands that are propagated.
+/// </summary>
+internal sealed class ChangedFields(CommandContext context)
+{
+    /// <summary>The room for more positions than this is not kept for the next command.</summary>
+    private const int KeptMax = 4096;
+
+    private List<int> _arguments = [];
+
+    public int Count => _arguments.Count;
+
+    /// <summary>Forgets the fields of the last command.</summary>
+    public ChangedFields Begin()
+    {
+        _arguments.Clear();
+        if (_arguments.Capacity > KeptMax)
+        {
+            _arguments = [];
+        }
+
+        return this;
+    }
+
+    /// <summary>Begins with the one field of a command.</summary>
+    public ChangedFields Only(int argument)
+    {
+        Begin().Add(argument);
+        return this;
+    }
+
+    public void Add(int argument) => _arguments.Add(argument);
+
+    /// <summary>Publishes a hash event, with the fields on the channels that name fields.</summary>
+    public void Notify(ReadOnlySpan<byte> name)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, name, key);
+        KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
+        if (context.Engine.PubSub.WantsFieldEvents(configured))
+        {
+            context.Engine.PubSub.PublishFieldEvent(configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
+        }
+    }
+
+    /// <summary>Ends a command that has removed the fields: signals and events, and the key goes with its last field.</summary>
+    public void EndRemoval(bool isEmptied)
+    {
+        End("hdel"u8);
+        if (isEmptied)
+        {
+            context.RemoveEmptied(context.Args[1]);
+        }
+    }
+
+    /// <summary>Ends a command that has changed the fields: each counts as one change.</summary>
+    public void End(ReadOnlySpan<byte> name)
+    {
+        context.SignalModified(context.Args[1]);
+        context.SignalChanged(Count - 1);
+        Notify(name);
+    }
+
+    /// <summary>Propagates HDEL key field….</summary>
+    public void PropagateRemoval()
+    {
+        BeginCommand("HDEL"u8, Count);
+        PropagateFields();
+    }
+
+    /// <summary>Propagates HPEXPIREAT key time [condition] FIELDS n field….</summary>
+    public void PropagateExpiry(long expireAtMs, ReadOnlySpan<byte> condition = default)
+    {
+        BeginCommand("HPEXPIREAT"u8, Count + (condition.IsEmpty ? 3 : 4));
+        context.PropagateArgument(expireAtMs);
+        if (!condition.IsEmpty)
+        {
+            context.PropagateArgument(condition);
+        }
+
+        PropagateCountedFields();
+    }
+
+    /// <summary>Propagates HPERSIST key FIELDS n field….</summary>
+    public void PropagatePersist()
+    {
+        BeginCommand("HPERSIST"u8, Count + 2);
+        PropagateCountedFields();
+    }
+
+    private void BeginCommand(ReadOnlySpan<byte> name, int argumentsBehindKey)
+    {
+        context.PropagateInstead(2 + argumentsBehindKey);
+        context.PropagateArgument(name);
+        context.PropagateArgument(context.Args[1]);
+    }
+
+    private void PropagateCountedFields()
+    {
+        context.PropagateArgument("FIELDS"u8);
+        context.PropagateArgument(Count);
+        PropagateFields();
+    }
+
+    private void PropagateFields()
+    {
+        foreach (int argument in _arguments)
+        {
+            context.PropagateArgument(context.Args[argument]);
+        }
+    }
+}

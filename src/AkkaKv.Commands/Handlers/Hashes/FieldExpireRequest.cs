@@ -1,0 +1,86 @@
+using System.Numerics;
+using AkkaKv.Commands.Handlers.Keys;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>What follows the time of HEXPIRE and its relatives: conditions and FIELDS n field…, in any order.</summary>
+/// <param name="Conditions">When a field takes the expiry.</param>
+/// <param name="First">The argument of the first field.</param>
+/// <param name="Count">The number of fields.</param>
+internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, int First, int Count)
+{
+    private const int FirstOption = 3;
+    private const string NoCount = "ERR Parameter `numFields` should be greater than 0";
+
+    /// <summary>On failure the error is written and false returned.</summary>
+    public static bool TryRead(CommandContext context, out FieldExpireRequest request)
+    {
+        if (Parse(context, out request) is not { } error)
+        {
+            return true;
+        }
+
+        // Redis 7.4 has one order only, and its errors say where a request leaves that order.
+        int fieldsAt = ConditionAt(context, FirstOption) == ExpiryConditions.None ? FirstOption : FirstOption + 1;
+        if (context.Settings.RepliesAsRedis8 || FieldList.TryRead(context, fieldsAt, NoCount, out _))
+        {
+            context.Reply.Error(error);
+        }
+
+        return false;
+    }
+
+    private static string? Parse(CommandContext context, out FieldExpireRequest request)
+    {
+        request = default;
+        for (int i = FirstOption; i < context.Args.Count; i++)
+        {
+            if (!context.IsWord(i, "FIELDS"u8))
+            {
+                ExpiryConditions condition = ConditionAt(context, i);
+                if (condition == ExpiryConditions.None)
+                {
+                    return FieldOptions.Unknown(context.Args[i]);
+                }
+
+                request = request with { Conditions = request.Conditions | condition };
+                continue;
+            }
+
+            if (request.First != 0)
+            {
+                return FieldOptions.FieldsTwice;
+            }
+
+            if (i + 2 >= context.Args.Count)
+            {
+                return "ERR FIELDS requires at least numfields and one field argument";
+            }
+
+            if (!DecimalNumber.TryParse(context.Args[i + 1], out long count) || count is < 1 or > int.MaxValue)
+            {
+                return NoCount;
+            }
+
+            if (count > context.Args.Count - (i + 2))
+            {
+                return FieldOptions.TooFewFields;
+            }
+
+            request = request with { First = i + 2, Count = (int)count };
+            i += 1 + (int)count;
+        }
+
+        return request.First == 0 ? FieldOptions.NoFields
+            : AreCompatible(request.Conditions) ? null
+            : "ERR Multiple condition flags specified";
+    }
+
+    /// <summary>Redis takes one condition. Valkey also takes XX with GT or LT, as EXPIRE does.</summary>
+    private static bool AreCompatible(ExpiryConditions conditions) =>
+        BitOperations.PopCount((uint)conditions) <= 1
+        || conditions is (ExpiryConditions.IfAny | ExpiryConditions.IfLater) or (ExpiryConditions.IfAny | ExpiryConditions.IfEarlier);
+
+    private static ExpiryConditions ConditionAt(CommandContext context, int argument) => ExpiryCondition.Of(context.Args[argument]);
+}

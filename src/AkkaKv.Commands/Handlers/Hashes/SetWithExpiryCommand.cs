@@ -1,0 +1,114 @@
+using AkkaKv.Commands.Handlers.Keys;
+using AkkaKv.Commands.Handlers.Strings;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Hashes;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>HSETEX. Redis 8 and Valkey also propagate HINCRBYFLOAT in this form, and Valkey the HINCRBY of a field that expires.</summary>
+internal static class SetWithExpiryCommand
+{
+    /// <summary>HSETEX key [NX | XX] [FNX | FXX] [EX | PX | EXAT | PXAT time | KEEPTTL] FIELDS n field value…: 1 if all were set, 0 if none.</summary>
+    public static void Execute(CommandContext context)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        if (!FieldOptions.TryRead(context, forSet: true, out FieldOptions options) || !context.TryWrite(key, DataType.Hash, out Entry entry))
+        {
+            return;
+        }
+
+        entry = context.DropExpiredFields(key, entry, options.First, 2);
+        if (!Allows(context, options, entry))
+        {
+            context.Reply.Integer(0);
+            return;
+        }
+
+        ChangedFields changed = context.ChangedFields.Begin();
+        HashEditor hash = context.OpenHash(key, entry);
+        bool hasTime = options.ExpireAtMs != Database.NoExpiry;
+        bool isPast = hasTime && ExpiryChange.IsAlreadyPast(context, options.ExpireAtMs);
+        for (int i = options.First; i < options.End; i += 2)
+        {
+            // A hash that loses its only expiry changes its layout, so an old expiry stays until the new one replaces it.
+            hash.Set(context.Args[i], context.Args[i + 1], keepsExpiry: options.KeepsExpiry || hasTime);
+            if (hasTime && !isPast)
+            {
+                hash.SetExpiry(context.Args[i], options.ExpireAtMs);
+            }
+
+            changed.Add(i);
+        }
+
+        if (isPast)
+        {
+            changed.End("hset"u8);
+            Remove(context, options, hash, changed);
+        }
+        else
+        {
+            PropagateValues(context, options, hash);
+            changed.End("hset"u8);
+            if (hasTime)
+            {
+                changed.PropagateExpiry(options.ExpireAtMs);
+                changed.Notify("hexpire"u8);
+            }
+        }
+
+        context.Reply.Integer(1);
+    }
+
+    private static bool Allows(CommandContext context, FieldOptions options, Entry entry)
+    {
+        if (!Holds(options.OfKey, entry.Exists))
+        {
+            return false;
+        }
+
+        for (int i = options.First; i < options.End && options.OfFields != Presence.Any; i += 2)
+        {
+            if (!Holds(options.OfFields, entry.Exists && context.ReadHash(entry).Contains(context.Args[i])))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool Holds(Presence wanted, bool exists) => wanted != (exists ? Presence.Absent : Presence.Present);
+
+    /// <summary>The time has passed: subscribers see the fields come and go, replicas only see them go.</summary>
+    private static void Remove(CommandContext context, FieldOptions options, HashEditor hash, ChangedFields changed)
+    {
+        for (int i = options.First; i < options.End && hash.View.Count > 0; i += 2)
+        {
+            context.Engine.Statistics.ExpiredFields += hash.Remove(context.Args[i]) ? 1 : 0;
+        }
+
+        changed.PropagateRemoval();
+        changed.EndRemoval(isEmptied: hash.View.Count == 0);
+    }
+
+    /// <summary>HSET takes expiries away, so those that the fields keep are set again.</summary>
+    private static void PropagateValues(CommandContext context, FieldOptions options, HashEditor hash)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        context.PropagateInstead(2 + options.End - options.First);
+        context.PropagateArgument("HSET"u8);
+        context.PropagateArgument(key);
+        for (int i = options.First; i < options.End; i++)
+        {
+            context.PropagateArgument(context.Args[i]);
+        }
+
+        for (int i = options.First; i < options.End && options.KeepsExpiry; i += 2)
+        {
+            if (hash.View.TryGet(context.Args[i], out _, out long expireAtMs) && expireAtMs != Database.NoExpiry)
+            {
+                PropagatedForm.ExpireField(context, key, context.Args[i], expireAtMs);
+            }
+        }
+    }
+}

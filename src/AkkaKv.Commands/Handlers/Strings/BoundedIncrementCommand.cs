@@ -1,0 +1,188 @@
+using System.Buffers.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Keys;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Strings;
+
+/// <summary>
+/// INCREX: a counter with bounds and an expiry. It answers the value and the increment that was applied. A result beyond a bound changes nothing, not even the expiry,
+/// unless SATURATE is given. Replicas receive the result as SET.
+/// </summary>
+internal static class BoundedIncrementCommand
+{
+    /// <summary>INCREX key [BYINT n | BYFLOAT x] [SATURATE] [LBOUND low] [UBOUND high] [EX | PX | EXAT | PXAT time | PERSIST] [ENX].</summary>
+    public static void Execute(CommandContext context)
+    {
+        if (!IncrementRequest.TryRead(context, out IncrementRequest request))
+        {
+            return;
+        }
+
+        if (request.IsFloat)
+        {
+            AddFloat(context, request);
+        }
+        else
+        {
+            AddInteger(context, request);
+        }
+    }
+
+    private static void AddInteger(CommandContext context, IncrementRequest request)
+    {
+        long lower = long.MinValue, upper = long.MaxValue, value = 0;
+        if (!TryReadBound(context, request.LowerArgument, "LBOUND", ref lower) || !TryReadBound(context, request.UpperArgument, "UBOUND", ref upper)
+            || !TryBegin(context, request, hasRange: lower <= upper, out Entry entry, out long expireAtMs))
+        {
+            return;
+        }
+
+        if (entry.Exists && !DecimalNumber.TryParse(entry.StringValue, out value))
+        {
+            context.Reply.Error(ErrorText.NotAnInteger);
+            return;
+        }
+
+        Int128 sum = (Int128)value + request.Increment;
+        bool applies = request.Saturates || (sum >= lower && sum <= upper);
+        long result = applies ? (long)Int128.Clamp(sum, lower, upper) : value;
+        Int128 applied = (Int128)result - value;
+        if (applied < long.MinValue || applied > long.MaxValue)
+        {
+            context.Reply.Error("ERR applied increment would overflow"u8);
+            return;
+        }
+
+        if (applies)
+        {
+            Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
+            Utf8Formatter.TryFormat(result, digits, out int length);
+            Store(context, request, entry, digits[..length], expireAtMs);
+        }
+
+        context.Reply.Array(2);
+        context.Reply.Integer(result);
+        context.Reply.Integer((long)applied);
+    }
+
+    private static void AddFloat(CommandContext context, IncrementRequest request)
+    {
+        ExtendedFloat lower = -ExtendedFloat.MaxValue, upper = ExtendedFloat.MaxValue, value = default;
+        if (!TryReadBound(context, request.LowerArgument, "LBOUND", ref lower) || !TryReadBound(context, request.UpperArgument, "UBOUND", ref upper)
+            || !TryBegin(context, request, hasRange: !upper.IsBelow(lower), out Entry entry, out long expireAtMs))
+        {
+            return;
+        }
+
+        if (entry.Exists && (!ExtendedFloatReader.TryParse(entry.StringValue, out value) || value.IsInfinite))
+        {
+            context.Reply.Error(value.IsInfinite ? "ERR value cannot be Infinity"u8 : ErrorText.NotAFloat);
+            return;
+        }
+
+        ExtendedFloat sum = value + request.FloatIncrement;
+        bool isLow = sum.IsBelow(lower) || sum is { IsInfinite: true, IsNegative: true };
+        bool isHigh = upper.IsBelow(sum) || sum is { IsInfinite: true, IsNegative: false };
+        bool applies = request.Saturates || !(isLow || isHigh);
+        ExtendedFloat result = !applies ? value : isHigh ? upper : isLow ? lower : sum;
+        ExtendedFloat applied = result + -value;
+        if (applied.IsInfinite)
+        {
+            context.Reply.Error("ERR applied increment would be Infinity"u8);
+            return;
+        }
+
+        byte[] text = result.ToHumanText();
+        if (applies)
+        {
+            Store(context, request, entry, text, expireAtMs);
+        }
+
+        context.Reply.Array(2);
+        ReplyFloat(context.Reply, text);
+        ReplyFloat(context.Reply, applied.ToHumanText());
+    }
+
+    private static bool TryReadBound(CommandContext context, int argument, string name, ref long bound)
+    {
+        if (argument == 0 || DecimalNumber.TryParse(context.Args[argument], out bound))
+        {
+            return true;
+        }
+
+        context.Reply.Error($"ERR {name} is not an integer or out of range");
+        return false;
+    }
+
+    private static bool TryReadBound(CommandContext context, int argument, string name, ref ExtendedFloat bound)
+    {
+        if (argument == 0 || ExtendedFloatReader.TryParse(context.Args[argument], out bound))
+        {
+            return true;
+        }
+
+        context.Reply.Error($"ERR {name} is not a valid float");
+        return false;
+    }
+
+    /// <summary>The checks behind those of the bounds, in Redis's order, and the lookup. On failure the error is written and false returned.</summary>
+    private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out Entry entry, out long expireAtMs)
+    {
+        entry = default;
+        expireAtMs = Database.NoExpiry;
+        if (!hasRange || (request.KeepsOldExpiry && !request.Expiry.HasExpiry))
+        {
+            context.Reply.Error(hasRange ? "ERR ENX flag requires an expiration"u8 : "ERR LBOUND can't be greater than UBOUND"u8);
+            return false;
+        }
+
+        return SetCommands.TryReadExpiry(context, request.Expiry, out expireAtMs) && context.TryWriteString(context.Args[1], out entry);
+    }
+
+    private static void Store(CommandContext context, IncrementRequest request, Entry old, ReadOnlySpan<byte> text, long expireAtMs)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        long present = old.Exists ? old.ExpireAtMs : Database.NoExpiry;
+        bool setsExpiry = request.Expiry.HasExpiry && !(request.KeepsOldExpiry && present != Database.NoExpiry);
+        if (setsExpiry && ExpiryChange.IsAlreadyPast(context, expireAtMs))
+        {
+            if (old.Exists)
+            {
+                ExpiryChange.Delete(context, key);
+            }
+
+            return;
+        }
+
+        bool persists = request.Expiry.Has(StringFlags.Persist);
+        Entry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
+        if (request.IsFloat)
+        {
+            entry.Form = StringForm.Text;
+        }
+
+        context.NotifyKeyspaceEvent(KeyspaceEvents.String, request.IsFloat ? "incrbyfloat"u8 : "incrby"u8, key);
+        if (setsExpiry || (persists && present != Database.NoExpiry))
+        {
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, setsExpiry ? "expire"u8 : "persist"u8, key);
+        }
+
+        PropagatedForm.Set(context, key, text, expireAtMs, keepsExpiry: !setsExpiry && !persists);
+    }
+
+    /// <summary>The number has more digits than a double holds, so it is written as it is stored.</summary>
+    private static void ReplyFloat(ReplyWriter reply, ReadOnlySpan<byte> text)
+    {
+        if (reply.RespVersion == 2)
+        {
+            reply.Bulk(text);
+            return;
+        }
+
+        reply.Literal([(byte)',', .. text, .. "\r\n"u8]);
+    }
+}

@@ -1,0 +1,126 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Strings;
+
+/// <summary>The options of INCREX. Each may be given once, in any order.</summary>
+internal struct IncrementRequest
+{
+    private bool _hasIncrement;
+
+    /// <summary>BYFLOAT was given.</summary>
+    public bool IsFloat { get; private set; }
+
+    /// <summary>BYINT's number, or 1.</summary>
+    public long Increment { get; private set; }
+
+    /// <summary>BYFLOAT's number.</summary>
+    public ExtendedFloat FloatIncrement { get; private set; }
+
+    /// <summary>The index of LBOUND's number; 0 when there is none. Its type is known only after all options are read.</summary>
+    public int LowerArgument { get; private set; }
+
+    /// <summary>The index of UBOUND's number; 0 when there is none.</summary>
+    public int UpperArgument { get; private set; }
+
+    /// <summary>SATURATE: a result beyond a bound becomes that bound.</summary>
+    public bool Saturates { get; private set; }
+
+    /// <summary>ENX: a key that has an expiry keeps it.</summary>
+    public bool KeepsOldExpiry { get; private set; }
+
+    /// <summary>A time, PERSIST or nothing.</summary>
+    public StringOptions Expiry { get; private set; }
+
+    /// <summary>On failure the error is written and false returned.</summary>
+    public static bool TryRead(CommandContext context, out IncrementRequest request)
+    {
+        request = new IncrementRequest { Increment = 1 };
+        for (int i = 2; i < context.Args.Count; i++)
+        {
+            if (request.TryReadFlag(context, i))
+            {
+                continue;
+            }
+
+            ReadOnlySpan<byte> error = i + 1 < context.Args.Count ? request.ReadPair(context, i++) : ErrorText.Syntax;
+            if (!error.IsEmpty)
+            {
+                context.Reply.Error(error);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool TryReadFlag(CommandContext context, int i)
+    {
+        if (!Saturates && context.IsWord(i, "SATURATE"u8))
+        {
+            Saturates = true;
+        }
+        else if (!KeepsOldExpiry && !Expiry.Has(StringFlags.Persist) && context.IsWord(i, "ENX"u8))
+        {
+            KeepsOldExpiry = true;
+        }
+        else if (!KeepsOldExpiry && Expiry.Flags == StringFlags.None && context.IsWord(i, "PERSIST"u8))
+        {
+            Expiry = new StringOptions(StringFlags.Persist, 0);
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Reads a word and its number. Returns the error, or nothing.</summary>
+    private ReadOnlySpan<byte> ReadPair(CommandContext context, int i)
+    {
+        if (!_hasIncrement && (context.IsWord(i, "BYINT"u8) || context.IsWord(i, "BYFLOAT"u8)))
+        {
+            (_hasIncrement, IsFloat) = (true, context.IsWord(i, "BYFLOAT"u8));
+            return ReadIncrement(context.Args[i + 1]);
+        }
+
+        if (LowerArgument == 0 && context.IsWord(i, "LBOUND"u8))
+        {
+            LowerArgument = i + 1;
+        }
+        else if (UpperArgument == 0 && context.IsWord(i, "UBOUND"u8))
+        {
+            UpperArgument = i + 1;
+        }
+        else if (Expiry.Flags == StringFlags.None && StringOptions.TimeOf(context.Args[i]) is not StringFlags.None and StringFlags time)
+        {
+            Expiry = new StringOptions(time, i + 1);
+        }
+        else
+        {
+            return ErrorText.Syntax;
+        }
+
+        return default;
+    }
+
+    private ReadOnlySpan<byte> ReadIncrement(ReadOnlySpan<byte> text)
+    {
+        if (!IsFloat)
+        {
+            bool isInteger = DecimalNumber.TryParse(text, out long increment);
+            Increment = increment;
+            return isInteger ? default : "ERR Increment is not an integer or out of range"u8;
+        }
+
+        if (!ExtendedFloatReader.TryParse(text, out ExtendedFloat number))
+        {
+            return "ERR Increment is not a valid float"u8;
+        }
+
+        FloatIncrement = number;
+        return number.IsInfinite ? "ERR BYFLOAT increment cannot be Infinity"u8 : default;
+    }
+}

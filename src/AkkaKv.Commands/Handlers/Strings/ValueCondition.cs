@@ -1,0 +1,47 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.IO.Hashing;
+using System.Text;
+
+namespace AkkaKv.Commands.Handlers.Strings;
+
+/// <summary>IFEQ, IFNE, IFDEQ and IFDNE of SET and DELEX: comparisons with a string's value or with its digest.</summary>
+internal static class ValueCondition
+{
+    /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
+    public const int DigestLength = 16;
+
+    /// <summary>The condition that a word names; <see cref="StringFlags.None"/> for any other word.</summary>
+    public static StringFlags Of(ReadOnlySpan<byte> word) =>
+        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringFlags.IfEqual
+        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringFlags.IfNotEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? StringFlags.IfDigestEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringFlags.IfDigestNotEqual
+        : StringFlags.None;
+
+    /// <summary>Fills <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
+    public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
+        Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
+
+    /// <summary>Tests a value against the argument of the condition in <paramref name="flags"/>. False: the argument is no digest, and the error is written.</summary>
+    public static bool TryTest(CommandContext context, StringFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
+    {
+        holds = false;
+        if ((flags & (StringFlags.IfEqual | StringFlags.IfNotEqual)) != 0)
+        {
+            holds = value.SequenceEqual(argument) == ((flags & StringFlags.IfEqual) != 0);
+            return true;
+        }
+
+        if (argument.Length != DigestLength)
+        {
+            context.Reply.Error("ERR must be exactly 16 hexadecimal characters"u8);
+            return false;
+        }
+
+        Span<byte> digest = stackalloc byte[DigestLength];
+        WriteDigest(value, digest);
+        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & StringFlags.IfDigestEqual) != 0);
+        return true;
+    }
+}
