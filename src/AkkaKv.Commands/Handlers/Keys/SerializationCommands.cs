@@ -102,6 +102,7 @@ internal static class SerializationCommands
 
     private static void Place(CommandContext context, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, long expireAtMs, RestoreOptions options)
     {
+        DataType? before = context.TypeAt(context.Database, key);
         context.Database.Rename(name, key);
         if (expireAtMs != Database.NoExpiry)
         {
@@ -116,6 +117,7 @@ internal static class SerializationCommands
         entry.AccessClock = options.ClockAt(context);
         context.SignalModified(key);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "restore"u8, key);
+        context.NotifyOverwrite(context.Database, key, before);
     }
 
     /// <summary>Replicas must not count the time to live from when they hear of it.</summary>
