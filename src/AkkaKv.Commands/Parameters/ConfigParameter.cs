@@ -63,7 +63,7 @@ public sealed class Setting<T> : ConfigParameter
     internal (Func<ServerSettings, T> Get, Action<ServerSettings, T> Set)? Property { get; init; }
 
     /// <inheritdoc/>
-    public override string Show(ServerSettings settings) => _type.Show(settings.Get(this));
+    public override string Show(ServerSettings settings) => (settings.RepliesAsRedis8 ? _type.ShowAsRedis8 ?? _type.Show : _type.Show)(settings.Get(this));
 
     /// <inheritdoc/>
     public override string? Check(string text)

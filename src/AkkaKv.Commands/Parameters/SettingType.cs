@@ -23,4 +23,8 @@ public abstract record SettingType
 /// <param name="Parse">From the text of CONFIG SET.</param>
 /// <param name="Show">To the text of CONFIG GET.</param>
 /// <param name="Read">From a path in HOCON; null if the setting's section reads it in a form of its own.</param>
-internal sealed record SettingType<T>(SettingParser<T> Parse, Func<T, string> Show, Func<ISettingSource, string, T>? Read = null) : SettingType;
+internal sealed record SettingType<T>(SettingParser<T> Parse, Func<T, string> Show, Func<ISettingSource, string, T>? Read = null) : SettingType
+{
+    /// <summary>Takes the place of <see cref="Show"/> at redis-version 8.8; null if the text is the same.</summary>
+    public Func<T, string>? ShowAsRedis8 { get; init; }
+}

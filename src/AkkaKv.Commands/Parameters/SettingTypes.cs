@@ -51,7 +51,8 @@ internal static class SettingTypes
         new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(), (source, path) => source.ClientMemory(path)) { IsSize = true };
 
     public static readonly SettingType<KeyspaceEvents> EventLetters =
-        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", KeyspaceEventLetters.Format) { IsQuoted = true };
+        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", KeyspaceEventLetters.Format)
+        { IsQuoted = true, ShowAsRedis8 = KeyspaceEventLetters.FormatAsRedis8 };
 
     public static readonly SettingType<double[]> Percentiles =
         new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
