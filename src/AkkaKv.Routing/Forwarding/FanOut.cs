@@ -97,7 +97,9 @@ internal sealed class FanOut(RoutedClient client)
         var arguments = Pool.Parse(request);
         var keys = Pool.FindKeys(request.Command.Row!, arguments);
         var step = keys[1].Position - keys[0].Position;
-        if ((arguments.Count - keys[0].Position) % step != 0)
+        var isCounted = CountedPairs.Has(request.Command.Row!);
+        var end = isCounted ? CountedPairs.End(arguments) : arguments.Count;
+        if ((end - keys[0].Position) % step != 0)
         {
             // The last key has no value. Given only a key, a master says what is wrong.
             var wrong = AddPart(request, client.Lanes.Home!);
@@ -112,13 +114,18 @@ internal sealed class FanOut(RoutedClient client)
             var part = AddPart(request, client.Lanes.Of(group.Key));
             var indexes = part.Details!.KeyIndexes = [.. group];
             part.Slot = indexes.TrueForAll(index => slots[index] == slots[indexes[0]]) ? slots[indexes[0]] : Request.SeveralSlots;
-            RequestWriter.WriteHeader(part.Bytes, 1 + (indexes.Count * step));
+            RequestWriter.WriteHeader(part.Bytes, keys[0].Position + (indexes.Count * step) + arguments.Count - end);
             RequestWriter.WriteArgument(part.Bytes, arguments[0]);
+            if (isCounted)
+                RequestWriter.WriteArgument(part.Bytes, indexes.Count);
             foreach (var index in indexes)
             {
                 for (var i = 0; i < step; i++)
                     RequestWriter.WriteArgument(part.Bytes, arguments[keys[index].Position + i]);
             }
+
+            for (var i = end; i < arguments.Count; i++)
+                RequestWriter.WriteArgument(part.Bytes, arguments[i]);
         }
     }
 

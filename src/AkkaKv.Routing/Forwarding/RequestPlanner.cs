@@ -77,8 +77,11 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             return RouterErrors.Refused($"ERR {command.Rule.Reason}");
         if (command.Action == RouterAction.Debug)
             return FindDebugRefusal(request);
-        return request.Slot == Request.SeveralSlots && command.Rule.To != RouteTo.SplitKeys ? RouterErrors.CrossSlot : null;
+        return request.Slot == Request.SeveralSlots && !MaySplit(request) ? RouterErrors.CrossSlot : null;
     }
+
+    private bool MaySplit(Request request) =>
+        request.Command.Rule.To == RouteTo.SplitKeys && (!CountedPairs.Has(request.Command.Row!) || CountedPairs.MaySplit(client.Loop.Requests.Parse(request)));
 
     /// <summary>A client that only wants a copy of the data, as <c>redis-cli --rdb</c> does, gets it. A replica names its port first.</summary>
     private RouterError? FindReplicationRefusal(Request request)

@@ -8,6 +8,8 @@ public sealed class SeveralShardsTests() : RouterTest(shards: 3)
 {
     [Theory]
     [InlineData("MSET a 1 b 2 c 3|MGET c a nosuch b|EXISTS a b a|DBSIZE|DEL a c|KEYS *", "OK|[3 1 nil 2]|3|3|2|[b]")]
+    [InlineData("MSETEX 3 a 1 b 2 c 3 PXAT 4000000000000|MGET c a b|PEXPIRETIME a|PEXPIRETIME b", "1|[3 1 2]|4000000000000|4000000000000")]
+    [InlineData("MSETEX 2 a 1 b 2 NX|MSETEX 2 a 1 b 2 bogus|MSETEX 2 a 1 b|MSETEX 2 a 1 b 2 EX 0|DBSIZE|MSETEX 2 a 1 {a}2 2 NX", "-CROSSSLOT|-CROSSSLOT|-CROSSSLOT|-ERR|0|1")]
     [InlineData("RENAME a b|SET a 1", "-CROSSSLOT|OK")]
     [InlineData("CLIENT ROUTED USER default 0|PING", "-ERR|PONG")]
     [InlineData("EVAL 'return 1' 1 a|EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 1 b", "1|1")]
