@@ -44,7 +44,8 @@ public sealed class CommandTableTests
     }
 
     [Theory]
-    [InlineData("set", "<key> <value> [NX | XX] [GET] [EX <seconds> | PX <milliseconds> | EXAT <unix-time-seconds> | PXAT <unix-time-milliseconds> | KEEPTTL]")]
+    [InlineData("set", "<key> <value> [NX | XX | IFEQ <ifeq-value> | IFNE <ifne-value> | IFDEQ <ifdeq-digest> | IFDNE <ifdne-digest>] [GET] "
+        + "[EX <seconds> | PX <milliseconds> | EXAT <unix-time-seconds> | PXAT <unix-time-milliseconds> | KEEPTTL]")]
     [InlineData("xread", "[COUNT <count>] [BLOCK <milliseconds>] STREAMS <key> ... <id> ...")]
     [InlineData("geosearch", "<key> (FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>) (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI)) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
