@@ -43,11 +43,18 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public ReplicationFacts Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
 
-    /// <summary>The propagated commands since the last call, each as its arguments joined by blanks.</summary>
-    public string[] TakePropagated()
+    /// <summary>The bytes that were propagated since the last call.</summary>
+    public byte[] TakeStream()
     {
         byte[] bytes = _stream.ToArray();
         _stream.Clear();
+        return bytes;
+    }
+
+    /// <summary>The propagated commands since the last call, each as its arguments joined by blanks.</summary>
+    public string[] TakePropagated()
+    {
+        byte[] bytes = TakeStream();
         var batch = new RequestBatch();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out int consumed));
         Assert.Equal(bytes.Length, consumed);

@@ -1,0 +1,90 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>Random commands on strings, keys and hashes against Redis 8.8 and Valkey.</summary>
+public sealed class NewerCommandDifferentialTests
+{
+    private const int CommandsPerRound = 1500;
+    private const int RoundsDefault = 2;
+    private const string AllEvents = "AKEmnocSTIV";
+
+    /// <summary>SCAN removes expired keys in the order of its table. The encodings are compared elsewhere.</summary>
+    private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
+
+    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(Seeds))]
+    public void Replies_events_and_streams_of_strings_and_keys_are_those_of_Redis_8(int seed, int respVersion) =>
+        Run(Peer.Redis88, seed, respVersion, AllEvents, [.. StringGenerators.All, .. KeyGenerators.All, .. NewerStringGenerators.All, .. NewerStringGenerators.All, FieldExpiryGenerators.All[0]]);
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(Seeds))]
+    public void Replies_events_and_streams_of_hashes_are_those_of_Redis_8(int seed, int respVersion) =>
+        Run(Peer.Redis88, seed, respVersion, AllEvents, [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
+
+    /// <summary>Events are Redis's, so they are not compared. Nor are malformed requests, of which Valkey accepts others.</summary>
+    [RequiresProgramTheory(Peer.ValkeyServer)]
+    [MemberData(nameof(Seeds))]
+    public void Replies_and_streams_of_the_newer_commands_are_those_of_Valkey(int seed, int respVersion) =>
+        Run(Peer.Valkey, seed, respVersion, "", [.. NewerStringGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void Each_command_that_overwrites_a_key_says_so_as_in_Redis_8()
+    {
+        string[] lines =
+        [
+            "SET a 1", "RPUSH l 1", "SADD s 1", "ZADD z 1 m", "GEOADD g 1 1 m", "SUNIONSTORE d s", "SINTERSTORE d s", "ZUNIONSTORE d 1 z", "SDIFFSTORE d s", "ZRANGESTORE d z 0 -1",
+            "ZINTERSTORE d 1 z", "SORT l STORE d", "SORT l STORE d", "ZDIFFSTORE d 1 z", "BITOP NOT d a", "BITOP NOT d a", "GEOSEARCHSTORE d g FROMMEMBER m BYRADIUS 1 m",
+            "EVAL redis.call('RESTORE','d',0,redis.call('DUMP','l'),'REPLACE') 0", "EVAL redis.call('RESTORE','e',0,redis.call('DUMP','l'),'REPLACE') 0", "HSET h\nh f 1",
+        ];
+        using RealRedis redis = new(Peer.Redis88);
+        using NewerCommandRun run = new(redis, respVersion: 2, "AEnocSTIV");
+        Assert.Null(run.Difference([.. lines.Select(line => Request.Of(line.Split(' ')))]));
+    }
+
+    private static void Run(Peer peer, int seed, int respVersion, string letters, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
+    {
+        using RealRedis redis = new(peer);
+        using NewerCommandRun run = new(redis, respVersion, letters);
+        string? Difference(IEnumerable<Step> steps) => run.Difference([.. steps.SelectMany(step => step.Requests)]);
+        for (int round = 0; round < DifferentialTest.RoundsOr(RoundsDefault); round++)
+        {
+            List<Step> steps = [.. Draw(peer, (seed * 1000) + round, commands).Where(IsComparable).Select(request => new Step([request]))];
+            if (Difference(steps) is { } difference)
+            {
+                List<Step> shortest = Shrinker.Shrink(steps, candidate => Difference(candidate) is not null);
+                Assert.Fail($"Seed {seed}, round {round}: {Difference(shortest) ?? difference}\nShortest failing commands:\n  " + string.Join("\n  ", shortest.Select(step => step.Requests[0])));
+            }
+        }
+    }
+
+    private static IEnumerable<Request> Draw(Peer peer, int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
+    {
+        if (peer != Peer.Valkey)
+        {
+            return new CommandGenerator(seed, commands, peer).Steps(CommandsPerRound).SelectMany(step => step.Requests);
+        }
+
+        ArgumentPool pool = new(new Random(seed), peer);
+        return Enumerable.Range(0, CommandsPerRound).Select(_ => new Request([.. pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(commands)(pool)]));
+    }
+
+    private static bool IsComparable(Request request) => !Others.Contains(request.Name) && request.Name switch
+    {
+        // A spoiled request may end with NX, which is Valkey's option here and unknown to Redis.
+        "HSETEX" => !Is(request.Arguments[^1], "NX"),
+
+        // Redis 8.8 answers twice if GET meets a digest of the wrong length.
+        "SET" => !Has(request, "GET") || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
+
+        // ElementScan's options are compared with the other scans.
+        "HSCAN" => !Has(request, "NOVALUES") && request.Arguments is [_, _, [(byte)'0'], ..],
+        _ => true,
+    };
+
+    private static bool Has(Request request, string word) => request.Arguments.Any(argument => Is(argument, word));
+
+    private static bool Is(byte[] argument, string word) => System.Text.Ascii.EqualsIgnoreCase(argument, word);
+}
