@@ -4,6 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws the hash commands that came after Redis 7.0. A time is either past or far away, so no field expires during a run.</summary>
+/// <remarks>Valkey is not asked for seconds: it rounds them to the nearest, and Redis up.</remarks>
 internal static class FieldExpiryGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
@@ -15,7 +16,7 @@ internal static class FieldExpiryGenerators
         pool => [pool.Word("HPERSIST"), pool.Key(), .. Fields(pool)],
         pool => [pool.Word("HEXPIREAT"), pool.Key(), Time(pool, 2_000_000_000), .. Arrange(pool, Fields(pool), Condition(pool))],
         pool => [pool.Word("HPEXPIREAT"), pool.Key(), Time(pool, 2_000_000_000_000), .. Arrange(pool, Fields(pool), Condition(pool))],
-        pool => [pool.Word(pool.Pick("HEXPIRETIME", "HPEXPIRETIME")), pool.Key(), .. Fields(pool)],
+        pool => [pool.Word(pool.Peer == Peer.Valkey || pool.Chance(50) ? "HPEXPIRETIME" : "HEXPIRETIME"), pool.Key(), .. Fields(pool)],
         pool => [pool.Word(pool.Pick("HINCRBY", "HINCRBYFLOAT", "HSET")), pool.Key(), Field(pool), pool.Number(-9, 9)],
     ];
 

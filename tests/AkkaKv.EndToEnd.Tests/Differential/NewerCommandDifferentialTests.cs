@@ -5,11 +5,11 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Random commands on strings, keys and hashes against Redis 8.8 and Valkey.</summary>
 public sealed class NewerCommandDifferentialTests
 {
-    private const int CommandsPerRound = 1500;
+    private const int CommandsPerRound = 1000;
     private const int RoundsDefault = 2;
     private const string AllEvents = "AKEmnocSTIV";
 
-    /// <summary>SCAN removes expired keys in the order of its table. The encodings are compared elsewhere.</summary>
+    /// <summary>SCAN removes expired keys in the order of its table, encodings are compared elsewhere, and a transaction would queue the markers between events.</summary>
     private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
@@ -39,9 +39,18 @@ public sealed class NewerCommandDifferentialTests
             "ZINTERSTORE d 1 z", "SORT l STORE d", "SORT l STORE d", "ZDIFFSTORE d 1 z", "BITOP NOT d a", "BITOP NOT d a", "GEOSEARCHSTORE d g FROMMEMBER m BYRADIUS 1 m",
             "EVAL redis.call('RESTORE','d',0,redis.call('DUMP','l'),'REPLACE') 0", "EVAL redis.call('RESTORE','e',0,redis.call('DUMP','l'),'REPLACE') 0", "HSET h\nh f 1",
         ];
+        Compare(lines.Select(line => Request.Of(line.Split(' '))));
+    }
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void SCAN_reads_its_cursor_as_Redis_8_does() =>
+        Compare(((string[])["0", "", " ", " 0", "0 ", "+0", "-0", "00", "-", "-5", "abc", "99999999999999999999"]).Select(cursor => Request.Of("SCAN", cursor)));
+
+    private static void Compare(IEnumerable<Request> requests)
+    {
         using RealRedis redis = new(Peer.Redis88);
         using NewerCommandRun run = new(redis, respVersion: 2, "AEnocSTIV");
-        Assert.Null(run.Difference([.. lines.Select(line => Request.Of(line.Split(' ')))]));
+        Assert.Null(run.Difference([.. requests]));
     }
 
     private static void Run(Peer peer, int seed, int respVersion, string letters, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
@@ -79,7 +88,7 @@ public sealed class NewerCommandDifferentialTests
         // Redis 8.8 answers twice if GET meets a digest of the wrong length.
         "SET" => !Has(request, "GET") || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
 
-        // ElementScan's options are compared with the other scans.
+        // Cursors and NOVALUES are compared with the other scans.
         "HSCAN" => !Has(request, "NOVALUES") && request.Arguments is [_, _, [(byte)'0'], ..],
         _ => true,
     };

@@ -39,10 +39,9 @@ internal static class SetCommands
             return;
         }
 
-        // GET and the comparisons need a string; otherwise any value is replaced.
         bool returnsOld = options.Has(StringFlags.ReturnOld);
         Entry old = returnsOld ? context.LookupRead(key) : context.LookupWrite(key);
-        if (((returnsOld || options.ComparedArgument != 0) && !context.IsStringOrMissing(old)) || !TryTest(context, options, old, out bool holds))
+        if ((returnsOld && !context.IsStringOrMissing(old)) || !TryTest(context, options, old, out bool holds))
         {
             return;
         }
@@ -75,7 +74,7 @@ internal static class SetCommands
     {
         holds = !options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent | StringFlags.IfEqual | StringFlags.IfDigestEqual);
         return !holds || !old.Exists || options.ComparedArgument == 0
-            || ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds);
+            || (context.IsStringOrMissing(old) && ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));
     }
 
     private static void Store(CommandContext context, in StringOptions options, bool existed, long expireAtMs)
