@@ -52,6 +52,8 @@ public sealed class CommandEngine : IDisposable
         Routers = new RouterSessions(this);
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
+        SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
+        Calls = new CallRecorder(this);
         Propagation = new Propagation(stream, replication, areRenamed: settings.Commands != Table);
         StartupMemory = store.UsedMemory;
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
@@ -109,7 +111,10 @@ public sealed class CommandEngine : IDisposable
     public LatencyMonitor LatencyMonitor { get; } = new();
 
     /// <summary>Slow commands.</summary>
-    public SlowLog SlowLog { get; } = new();
+    public CommandLog SlowLog { get; }
+
+    /// <summary>Records what commands have cost.</summary>
+    internal CallRecorder Calls { get; }
 
     /// <summary>Channels and their listeners.</summary>
     public PubSubHub PubSub { get; }
@@ -305,8 +310,19 @@ public sealed class CommandEngine : IDisposable
             SetEntryClock(nowMs);
             session.BeginReply();
             _dispatcher.Begin(follows);
+            long replied = session.Output.Length;
             ExecutionResult result = _dispatcher.Dispatch(session, request, nowMs);
-            ServeAwaitedKeys(nowMs);
+            SessionTraffic traffic = session.Traffic;
+            traffic.Requests++;
+            traffic.Pipelines += follows ? 0 : 1;
+            traffic.RequestBytes += CallCost.SizeOf(request);
+            traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
+            if (AwaitedKeys.HasReady)
+            {
+                // Time stands still inside a transaction or script. A key that expired meanwhile must not serve a waiting client.
+                ServeAwaitedKeys(nowMs + _dispatcher.ElapsedMs);
+            }
+
             Expiry.OfReplica.EndCommand();
             return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
         }

@@ -16,6 +16,6 @@ internal sealed class KeyspaceInspection : IKeyspaceWork
     {
         var newest = turn.Engine.SlowLog.Entries.FirstOrDefault();
         _report.TrySetResult(new DataNodeReport(
-            turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Microseconds ?? 0));
+            turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Amount ?? 0));
     }
 }

@@ -16,11 +16,13 @@ internal sealed class Dispatcher
     private readonly CommandRow _execRow;
     private readonly Propagation _propagation;
     private readonly ServerStatistics _statistics;
+    private readonly CallRecorder _calls;
     private readonly CommandContext _context;
     private readonly Gates _gates;
     private readonly Rejections _rejections;
     private int _errorsSeen;
     private long _endedAt;
+    private long _lastNanoseconds;
     private bool _beginsAtLastEnd;
     private bool _scriptBeganGroup;
 
@@ -30,6 +32,7 @@ internal sealed class Dispatcher
         _execRow = engine.ExecRow;
         _propagation = engine.Propagation;
         _statistics = engine.Statistics;
+        _calls = engine.Calls;
         _context = new CommandContext(engine);
         _rejections = new Rejections(engine);
         _gates = new Gates(engine);
@@ -47,6 +50,9 @@ internal sealed class Dispatcher
     /// <summary>The command that is running.</summary>
     public CommandRow RunningRow => _context.Row;
 
+    /// <summary>How long the last request ran, with its transaction or script.</summary>
+    public long ElapsedMs => _lastNanoseconds / 1_000_000;
+
     /// <summary>A request comes; if it <paramref name="follows"/> directly, its time begins where that of the last command before it ended.</summary>
     public void Begin(bool follows)
     {
@@ -56,6 +62,7 @@ internal sealed class Dispatcher
         }
 
         _beginsAtLastEnd = _endedAt != 0;
+        _lastNanoseconds = 0;
     }
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
@@ -337,10 +344,11 @@ internal sealed class Dispatcher
             _engine.Tracking.Current = session;
             _propagation.BeginCommand();
             _errorsSeen = session.Reply.ErrorCount;
+            long replied = session.Output.Length;
             long started = _engine.Server.TimestampNanoseconds;
             Entry entry = _context.LookupQuiet(awaited.Key);
             bool ended = entry.Exists && entry.Type == blocked.Wait.Type
-                ? blocked.Wait.Serve(_context, awaited.Key)
+                ? ServeFrom(blocked, awaited.Key)
                 : blocked.Wait.HearsOfLoss && blocked.Wait.Lose(_context, awaited.Key);
             _engine.Tracking.EndReply();
             long nanoseconds = _engine.Server.TimestampNanoseconds - started;
@@ -353,10 +361,25 @@ internal sealed class Dispatcher
 
             session.WriteOffset = _engine.Replication.Offset;
             bool failed = RecordErrors(session.Reply);
-            _statistics.RecordServed(blocked.Row, nanoseconds, failed);
-            LogIfSlow(blocked.Row, blocked.Request.View, session, nanoseconds);
+            ObserveLatency(blocked.Row, nanoseconds);
+            _calls.EndedWait(session, blocked, nanoseconds, session.Output.Length - replied, failed, nowMs);
             _engine.Unblock(session);
         }
+    }
+
+    /// <summary>
+    /// Redis 7.0 answers from the key that became ready. Redis 8.8 runs the command again, so the first of its keys that exists decides. A pop cannot wait a second
+    /// time, because one of its keys has elements. A read of streams remembers ids, and is always left to its wait.
+    /// </summary>
+    private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
+    {
+        if (!_engine.Settings.RepliesAsRedis8 || blocked.Wait.Type == DataType.Stream)
+        {
+            return blocked.Wait.Serve(_context, key);
+        }
+
+        blocked.Row.Handler!(_context);
+        return true;
     }
 
     private static bool IsWithoutSaving(in Arguments request)
@@ -470,6 +493,7 @@ internal sealed class Dispatcher
         Database database = context.Database;
         Arguments request = context.Args;
         long changesBefore = context.Changes;
+        long replied = reply.Output.Length;
         _errorsSeen = reply.ErrorCount;
         context.Row = row;
         session.HasTouchedData |= row.IsAboutData;
@@ -495,6 +519,7 @@ internal sealed class Dispatcher
 
         _endedAt = _engine.Server.TimestampNanoseconds;
         long nanoseconds = _endedAt - started;
+        _lastNanoseconds = nanoseconds;
         long changes = context.Changes;
         if (row != _execRow)
         {
@@ -516,12 +541,16 @@ internal sealed class Dispatcher
         }
 
         // The errors of a transaction's commands are theirs, not those of EXEC.
-        _statistics.RecordCall(row, nanoseconds, RecordErrors(reply));
-        if (_engine.Settings.LatencyTracking)
+        bool failed = RecordErrors(reply);
+        ObserveLatency(row, nanoseconds);
+        if (session.Blocked is BlockedOnKeys wait)
         {
-            _statistics.RecordLatency(row, nanoseconds);
+            _calls.BeganWait(wait, nanoseconds);
+            return;
         }
-        LogIfSlow(row, request, session, nanoseconds);
+
+        var cost = new CallCost(nanoseconds, context.IsInScript ? 0 : CallCost.SizeOf(request), Math.Max(0, reply.Output.Length - replied));
+        _calls.Ran(session, row, request, cost, failed, context.NowMs);
     }
 
     /// <summary>Counts the error that the command answered, if it did; returns that.</summary>
@@ -542,14 +571,8 @@ internal sealed class Dispatcher
         return true;
     }
 
-    private void LogIfSlow(CommandRow row, in Arguments request, ClientSession session, long nanoseconds)
-    {
+    private void ObserveLatency(CommandRow row, long nanoseconds) =>
         _engine.ObserveLatency(row.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, nanoseconds, _context.NowMs);
-        if (nanoseconds >= 1000 * _engine.Settings.SlowLogSlowerThanMicroseconds)
-        {
-            _engine.SlowLog.Record(_engine.Settings, row, request, session, nanoseconds / 1000, _context.NowMs);
-        }
-    }
 
     /// <summary>Remembers the keys that the command has read, for the connection's cache. CLIENT CACHING holds for one command, or for the transaction it stands in.</summary>
     private void TrackReads(ClientSession session, SessionTracking tracking, CommandRow row, in Arguments request)

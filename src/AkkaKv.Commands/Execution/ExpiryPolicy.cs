@@ -36,10 +36,15 @@ public sealed class ExpiryPolicy
 
     /// <summary>
     /// Whether this shard decides when a key has expired. It does not in a slot that it does not own, nor in one that it is handing over: the target has the key, and would announce its expiry
-    /// a second time.
+    /// a second time. In <c>import-mode</c> the server that is being copied decides.
     /// </summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {
+        if (_engine.Settings.ImportMode)
+        {
+            return false;
+        }
+
         if (_engine.Cluster is not { } cluster)
         {
             return true;
@@ -76,7 +81,7 @@ public sealed class ExpiryPolicy
     /// </summary>
     internal bool RemoveSome(long nowMs)
     {
-        if (!_engine.Settings.ActiveExpire)
+        if (!_engine.Settings.ActiveExpire || _engine.Settings.ImportMode)
         {
             return false;
         }

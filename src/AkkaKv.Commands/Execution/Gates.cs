@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using AkkaKv.Commands.Access;
@@ -78,6 +79,11 @@ internal sealed class Gates
             {
                 return SettingsWait.Error;
             }
+        }
+
+        if (session.TakesRedirects && MasterFor(session, any) is { } master)
+        {
+            return Encoding.UTF8.GetBytes(master);
         }
 
         // Any command may find memory short and evict; a transaction's queue takes memory too.
@@ -217,9 +223,20 @@ internal sealed class Gates
     private bool IsForMaster(CommandRow row) =>
         row == _engine.ExecRow || row.Name is "wait" or "waitaof" || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
 
+    /// <summary>The error that sends a client with CLIENT CAPA redirect to the master; null if this server answers. During a failover the role may come back, so commands wait.</summary>
+    private string? MasterFor(ClientSession session, CommandFlags flags)
+    {
+        IReplicationControl replication = _engine.Replication;
+        bool needsMaster = (flags & (session.ReadsReplicas ? CommandFlags.Write : CommandFlags.Write | CommandFlags.ReadOnly)) != 0;
+        return needsMaster && _engine.Cluster is null && session is { Kind: SessionKind.Normal, IsRouted: false, IsFormer: false }
+            && replication is { IsReplica: true, IsFailingOver: false } && replication.GetFacts().Master is { } master
+            ? string.Create(CultureInfo.InvariantCulture, $"REDIRECT {master.Host}:{master.Port}")
+            : null;
+    }
+
     /// <summary>A command that runs a script may do what the script says that it does.</summary>
     public CommandFlags FlagsOf(CommandRow row, in Arguments request) =>
-        row.Has(CommandFlags.RunsScript) ? _engine.Scripts.FlagsOf(row, request) : row.Flags;
+        row.Has(CommandFlags.RunsScript) ? _engine.Scripts.FlagsOf(row, request) : row.FlagsAt(_engine.Settings.RedisVersion);
 
     /// <summary>Whether CLIENT PAUSE or a failover holds the command back.</summary>
     public bool IsHeldBack(ClientSession session, CommandRow row, in Arguments request, long nowMs)

@@ -64,7 +64,8 @@ public static class KeyWaiting
             }
 
             // What is too large for a 64-bit number of milliseconds becomes negative in Redis 7.0.
-            return TryAddTimeout(context, value.TryGetThousandfoldCeiling(out long ms) ? ms : -1, out deadlineMs);
+            long overflow = context.Settings.RepliesAsRedis8 && text[0] != '-' ? long.MaxValue : -1;
+            return TryAddTimeout(context, value.TryGetThousandfoldCeiling(out long ms) ? ms : overflow, out deadlineMs);
         }
 
         return TryAddTimeout(context, seconds * 1000, out deadlineMs);
@@ -83,12 +84,24 @@ public static class KeyWaiting
         return false;
     }
 
+    /// <summary>Redis 8.8 refuses a timeout whose end is no 64-bit time. True if that error was written.</summary>
+    internal static bool RefusesAsTooLong(this CommandContext context, long timeoutMs)
+    {
+        bool refuses = context.Settings.RepliesAsRedis8 && timeoutMs > long.MaxValue - context.NowMs;
+        if (refuses)
+        {
+            context.Reply.Error("ERR timeout is out of range"u8);
+        }
+
+        return refuses;
+    }
+
     private static bool TryAddTimeout(CommandContext context, long timeoutMs, out long deadlineMs)
     {
         deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
         if (timeoutMs >= 0)
         {
-            return true;
+            return !context.RefusesAsTooLong(timeoutMs);
         }
 
         context.Reply.Error("ERR timeout is negative"u8);

@@ -27,7 +27,8 @@ internal sealed class Rejections(CommandEngine engine)
             arguments.Append('\'').Append(shown).Append("' ");
         }
 
-        return Reject(session, null, $"ERR unknown command '{ErrorText.Shown(request[0])}', with args beginning with: {arguments}");
+        string error = $"ERR unknown command '{ErrorText.Shown(request[0])}'";
+        return Reject(session, null, request.Count == 1 && engine.Settings.RepliesAsRedis8 ? error : $"{error}, with args beginning with: {arguments}");
     }
 
     /// <summary>The command has no such subcommand.</summary>
@@ -58,7 +59,7 @@ internal sealed class Rejections(CommandEngine engine)
             // Whatever keeps EXEC from running ends its transaction; it says so even where there was none.
             session.Transaction = null;
             engine.WatchedKeys.Unwatch(session);
-            if (engine.Cluster is not null && SlotCheck.IsRedirection(error))
+            if (engine.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotCheck.IsRedirection(error))
             {
                 session.Reply.Error(error);
             }

@@ -126,6 +126,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
                 break;
             case BlockedOnKeys:
                 session.Reply.NullArray();
+                engine.Calls.GaveUp(session, failed: false);
                 break;
         }
 

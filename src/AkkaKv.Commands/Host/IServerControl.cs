@@ -32,6 +32,9 @@ public interface IServerControl
     /// <summary>SAVE or BGSAVE.</summary>
     SaveResult Save(SaveKind kind);
 
+    /// <summary>BGSAVE CANCEL. The result is <see cref="SaveResult.Scheduled"/> if the save had not begun.</summary>
+    SaveResult CancelSave() => SaveResult.NothingToCancel;
+
     /// <summary>The state of the append-only file.</summary>
     AofFacts GetAof() => new();
 
@@ -313,6 +316,9 @@ public readonly record struct SaveResult(string? Error, bool IsScheduled)
 
     /// <summary>It will be begun later.</summary>
     public static SaveResult Scheduled => new(null, true);
+
+    /// <summary>No save runs or is scheduled.</summary>
+    public static SaveResult NothingToCancel => Failed("ERR Background saving is currently not in progress or scheduled");
 
     /// <summary>It cannot be.</summary>
     public static SaveResult Failed(string error) => new(error, false);

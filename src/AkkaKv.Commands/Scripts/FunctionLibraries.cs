@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 
@@ -11,7 +12,7 @@ namespace AkkaKv.Commands.Scripts;
 internal sealed record FunctionLibrary(string Name, byte[] Code, IReadOnlyList<RegisteredFunction> Functions);
 
 /// <summary>The libraries of FUNCTION LOAD and their functions. They have a state of Lua of their own, made when it is needed first.</summary>
-internal sealed class FunctionLibraries(ScriptRun host, Func<long> memoryLimit)
+internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
 {
     /// <summary>What a library or a function takes beside its text; an estimate.</summary>
     private const int EntryBytes = 200;
@@ -37,8 +38,8 @@ internal sealed class FunctionLibraries(ScriptRun host, Func<long> memoryLimit)
     {
         get
         {
-            _lua ??= ScriptWorld.NewRuntime(host);
-            _lua.MemoryLimit = memoryLimit();
+            _lua ??= ScriptWorld.NewRuntime(host, settings.RedisVersion);
+            _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 
@@ -30,7 +31,7 @@ internal sealed record CachedScript(string Name, int Reference, ScriptFlags Flag
 /// <summary>
 /// The scripts of EVAL, compiled, until SCRIPT FLUSH: as in Redis 7.0 none is ever forgotten for another one. Their state of Lua is made when it is needed first.
 /// </summary>
-internal sealed class ScriptCache(IScriptHost host, Func<long> memoryLimit)
+internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
 {
     private readonly Dictionary<ScriptDigest, CachedScript> _scripts = [];
     private LuaRuntime? _lua;
@@ -53,8 +54,8 @@ internal sealed class ScriptCache(IScriptHost host, Func<long> memoryLimit)
     {
         get
         {
-            _lua ??= ScriptWorld.NewRuntime(host);
-            _lua.MemoryLimit = memoryLimit();
+            _lua ??= ScriptWorld.NewRuntime(host, settings.RedisVersion);
+            _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }
     }

@@ -17,8 +17,8 @@ internal sealed class ScriptEngine : IDisposable
         _engine = engine;
         _dispatcher = dispatcher;
         Running = new ScriptRun(engine, dispatcher);
-        Cache = new ScriptCache(Running, () => engine.Settings.ScriptMemoryLimit);
-        Functions = new FunctionLibraries(Running, () => engine.Settings.ScriptMemoryLimit);
+        Cache = new ScriptCache(Running, engine.Settings);
+        Functions = new FunctionLibraries(Running, engine.Settings);
         Shared = new SharedScripts(engine);
     }
 

@@ -22,6 +22,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
 
     private readonly CommandEngine _engine;
     private readonly Dispatcher _dispatcher;
+    private readonly long _createdNanoseconds;
     private ClientSession? _session;
     private ScriptFlags _flags;
     private bool _isReadOnly;
@@ -38,6 +39,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         _engine = engine;
         _dispatcher = dispatcher;
         _slots = new SlotCheck(engine);
+        _createdNanoseconds = engine.Server.TimestampNanoseconds;
     }
 
     /// <summary>The script's digest or the function's name; null when nothing runs.</summary>
@@ -64,6 +66,9 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>How long it has run.</summary>
     public long ElapsedMs => (_engine.Server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
 
+    /// <inheritdoc/>
+    public double ClockSeconds => (_engine.Server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
+
     ConnectionBuffers ISessionHost.Buffers => default;
 
     /// <summary>On which the script's commands run; it is no client's.</summary>
@@ -83,6 +88,8 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         session.DatabaseIndex = caller.DatabaseIndex;
         session.Account = caller.Account;
         session.IsNoTouch = caller.IsNoTouch;
+        session.IsImportSource = caller.IsImportSource;
+        session.WriteOffset = caller.WriteOffset;
         session.Reply.RespVersion = 2;
         session.Reply.Muted = false;
         _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _dispatcher.RunningRow, _dispatcher.RunningRequest) : -1;
@@ -213,7 +220,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return "ERR Wrong number of args calling Redis command from script"u8;
         }
 
-        if (row.Has(CommandFlags.NoScript) && !_engine.Settings.AllowsDeniedInScripts)
+        if ((row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.NoScript) != 0 && !_engine.Settings.AllowsDeniedInScripts)
         {
             return "ERR This Redis command is not allowed from script"u8;
         }
@@ -255,7 +262,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             }
         }
 
-        bool memoryMatters = row.Has(CommandFlags.DenyOom) && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
+        bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
         return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? ErrorText.OutOfMemory : default;
     }
 

@@ -16,4 +16,7 @@ public sealed record BlockedOnKeys(OwnedArguments Request, CommandRow Row, int D
 
     /// <summary>The keys of <see cref="Queued"/>.</summary>
     internal List<AwaitedKey> Keys { get; } = [];
+
+    /// <summary>How long the command ran before it began to wait.</summary>
+    internal long Nanoseconds { get; set; }
 }

@@ -190,6 +190,15 @@ public sealed class ClientSession
     /// <summary>What it brings from another shard; null: it is no such connection.</summary>
     internal Cluster.SlotImport? Import { get; set; }
 
+    /// <summary>CLIENT CAPA redirect: a replica outside a cluster sends it to the master.</summary>
+    internal bool TakesRedirects { get; set; }
+
+    /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> it repeats another server's commands, and that server decides what has expired.</summary>
+    internal bool IsImportSource { get; set; }
+
+    /// <summary>What it has sent and received.</summary>
+    internal SessionTraffic Traffic { get; } = new();
+
     /// <summary>CLIENT REPLY.</summary>
     public ReplyMode ReplyMode { get; internal set; }
 

@@ -13,6 +13,7 @@ public delegate void CommandHandler(CommandContext context);
 public sealed class CommandRow
 {
     private readonly CommandFlags _flags;
+    private CommandFlags _flagsOfRedis8;
 
     /// <summary>A row; <paramref name="arity"/> counts the command name, negative means "at least".</summary>
     public CommandRow(string name, int arity, string since, CommandFlags flags, CommandHandler? handler = null)
@@ -23,6 +24,7 @@ public sealed class CommandRow
         Arity = arity;
         Since = since;
         _flags = flags;
+        _flagsOfRedis8 = flags;
         Handler = handler;
         RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
         IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
@@ -129,6 +131,15 @@ public sealed class CommandRow
         }
     }
 
+    /// <summary>The flags on a server that reports <paramref name="version"/>.</summary>
+    public CommandFlags FlagsAt(RedisVersion version) => version == RedisVersion.Redis88 ? _flagsOfRedis8 : _flags;
+
+    /// <summary>The categories that COMMAND shows on a server that reports <paramref name="version"/>.</summary>
+    public AclCategories CategoriesAt(RedisVersion version) => AllCategories | ((FlagsAt(version) & CommandFlags.Blocking) != 0 ? AclCategories.Blocking : 0);
+
+    /// <summary>The tips on a server that reports <paramref name="version"/>.</summary>
+    public string TipsAt(RedisVersion version) => version == RedisVersion.Redis88 ? Redis8Changes.Tips(FullName, Tips) : Tips;
+
     /// <summary>Whether any of <paramref name="flags"/> is set.</summary>
     public bool Has(CommandFlags flags) => (_flags & flags) != 0;
 
@@ -175,6 +186,7 @@ public sealed class CommandRow
         Group = group;
         Parent = parent;
         FullName = parent is null ? Name : parent.Name + "|" + Name;
+        _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
         Id = nextId++;
         OnlyKeyAt = Keys is [{ Begin: SearchIndex first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
         foreach (CommandRow subcommand in Subcommands)

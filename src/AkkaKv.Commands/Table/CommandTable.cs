@@ -3,7 +3,7 @@ using System.Text;
 namespace AkkaKv.Commands.Table;
 
 /// <summary>
-/// All commands of Redis 7.0, from the rows of each group. Rows without handler are known but not served. Looking a command up takes no memory.
+/// All commands, from the rows of each group. Rows without handler are known but not served. Looking a command up takes no memory.
 /// </summary>
 public sealed class CommandTable
 {
@@ -69,6 +69,7 @@ public sealed class CommandTable
         (CommandGroup.Connection, ConnectionRows.Rows),
         (CommandGroup.Server, ServerRows.Rows),
         (CommandGroup.Server, ServerInspectionRows.Rows),
+        (CommandGroup.Server, ServerProfilingRows.Rows),
         (CommandGroup.Server, ServerReplicationRows.Rows),
         (CommandGroup.Server, ServerSecurityRows.Rows),
         (CommandGroup.Scripting, ScriptingRows.Rows),

@@ -7,6 +7,12 @@ namespace AkkaKv.Commands.Table;
 /// <summary>The commands on the connection itself.</summary>
 internal static class ConnectionRows
 {
+    /// <summary>Valkey's filters, which CLIENT KILL and CLIENT LIST share. Blanks divide them.</summary>
+    private const string MoreFilters =
+        "[MAXAGE=maxage.int^7.4.0] [NAME=name] [IDLE=idle.int] [FLAGS=flags] [LIB-NAME=lib-name] [LIB-VER=lib-ver] [DB=db.int] [CAPA=capa] [IP=ip]"
+        + " [NOT-ID=client-id.int+] [NOT-TYPE=type] [NOT-USER=username] [NOT-ADDR=ip:port] [NOT-LADDR=ip:port] [NOT-NAME=name] [NOT-FLAGS=flags]"
+        + " [NOT-LIB-NAME=lib-name] [NOT-LIB-VER=lib-ver] [NOT-DB=db.int] [NOT-CAPA=capa] [NOT-IP=ip]";
+
     public static readonly CommandRow[] Rows =
     [
         new("auth", -2, "1.0.0", NoScript | Loading | Stale | Fast | NoAuth | AllowBusy, AuthenticationCommands.Auth)
@@ -29,6 +35,14 @@ internal static class ConnectionRows
                     Routing = Route.Router(RouterAction.Caching),
                     Summary = "Chooses whether the keys of the next command are tracked.",
                     Syntax = "mode(yes!YES|no!NO)",
+                    Complexity = "O(1)",
+                },
+                new("capa", -3, "8.0.0", NoScript | Loading | Stale | AllowBusy, ClientCommands.Capabilities)
+                {
+                    Categories = AclCategories.Connection,
+                    Routing = Route.Router(RouterAction.Remember),
+                    Summary = "Announces what the client can handle.",
+                    Syntax = "capability+",
                     Complexity = "O(1)",
                 },
                 new("getname", 2, "2.6.9", NoScript | Loading | Stale, ClientCommands.GetName)
@@ -59,6 +73,14 @@ internal static class ConnectionRows
                     Summary = "Tells the number of this connection.",
                     Complexity = "O(1)",
                 },
+                new("import-source", 3, "8.1.0", NoScript | Loading | Stale, ClientCommands.ImportSource)
+                {
+                    Categories = AclCategories.Connection,
+                    Routing = Route.Router(RouterAction.Remember),
+                    Summary = "Lets this connection see expired keys while the server is in import mode.",
+                    Syntax = "enabled(on!ON|off!OFF)",
+                    Complexity = "O(1)",
+                },
                 new("info", 2, "6.2.0", NoScript | Loading | Stale, ClientCommands.Info)
                 {
                     Categories = AclCategories.Connection,
@@ -71,8 +93,9 @@ internal static class ConnectionRows
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.LiveShards(MergeBy.OneSucceeds),
-                    Summary = "Closes connections chosen by address, number, type, user or age.",
-                    Syntax = "filter(ip:port>2.8.12|new-format([ID=client-id.int^2.8.12]|[TYPE=normal_master_slave_pubsub(normal!NORMAL|master!MASTER^3.2.0|slave!SLAVE|replica!REPLICA^5.0.0|pubsub!PUBSUB)^2.8.12]|[USER=username]|[ADDR=ip:port]|[LADDR=ip:port^6.2.0]|[SKIPME=yes/no])+)",
+                    Summary = "Closes connections chosen by address or by filters.",
+                    Syntax = "filter(ip:port>2.8.12|new-format([ID=client-id.int^2.8.12]|[TYPE=normal_master_slave_pubsub(normal!NORMAL|master!MASTER^3.2.0|slave!SLAVE|replica!REPLICA^5.0.0|pubsub!PUBSUB)^2.8.12]|[USER=username]|[ADDR=ip:port]|[LADDR=ip:port^6.2.0]|[SKIPME=yes/no]|"
+                        + MoreFilters.Replace(' ', '|') + ")+)",
                     Complexity = "O(N)",
                 },
                 new("list", -2, "2.4.0", Admin | NoScript | Loading | Stale, ClientCommands.List)
@@ -81,7 +104,8 @@ internal static class ConnectionRows
                     Routing = Route.LiveShards(MergeBy.Clients),
                     Summary = "Describes the open connections.",
                     Tips = "nondeterministic_output",
-                    Syntax = "[TYPE=normal_master_replica_pubsub(normal!NORMAL|master!MASTER|replica!REPLICA|pubsub!PUBSUB)^5.0.0] [ID=id{client-id.int+}^6.2.0]",
+                    Syntax = "[TYPE=normal_master_replica_pubsub(normal!NORMAL|master!MASTER|replica!REPLICA|pubsub!PUBSUB)^5.0.0] [ID=id{client-id.int+}^6.2.0]"
+                        + " [USER=username] [ADDR=ip:port] [LADDR=ip:port] [SKIPME=yes/no] " + MoreFilters,
                     Complexity = "O(N)",
                 },
                 new("maint_notifications", -3, "7.4.0", NoScript | Loading | Stale, MaintNotificationsCommand.Run)

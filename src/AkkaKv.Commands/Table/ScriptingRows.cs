@@ -146,12 +146,12 @@ internal static class ScriptingRows
             Summary = "Manages cached scripts.",
             Subcommands =
             [
-                new("debug", 3, "3.2.0", NoScript, ScriptCommands.Debug)
+                new("debug", -3, "3.2.0", NoScript, ScriptCommands.Debug)
                 {
                     Categories = AclCategories.Scripting,
                     Routing = Route.AnyShard,
                     Summary = "Chooses how scripts are debugged.",
-                    Syntax = "mode(yes!YES|sync!SYNC|no!NO)",
+                    Syntax = "mode(yes!YES|sync!SYNC|no!NO) [engine-name^9.1.0]",
                     Complexity = "O(1)",
                 },
                 new("exists", -3, "2.6.0", NoScript, ScriptCommands.Exists)
@@ -195,6 +195,14 @@ internal static class ScriptingRows
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",
                     Syntax = "script",
                     Complexity = "O(N)",
+                },
+                new("show", 3, "8.0.0", NoScript | Stale, ScriptCommands.Show)
+                {
+                    Categories = AclCategories.Scripting,
+                    Routing = Route.LiveShards(MergeBy.OneSucceeds).And(RouterAction.NameScript),
+                    Summary = "Shows the text of a cached script.",
+                    Syntax = "sha1",
+                    Complexity = "O(1)",
                 },
             ],
         },

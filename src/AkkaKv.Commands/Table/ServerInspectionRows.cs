@@ -36,14 +36,14 @@ internal static class ServerInspectionRows
                     Syntax = "[command-name+]",
                     Complexity = "O(N)",
                 },
-                new("getkeys", -4, "2.8.13", Loading | Stale, CommandCommands.GetKeys)
+                new("getkeys", -3, "2.8.13", Loading | Stale, CommandCommands.GetKeys)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
                     Summary = "Finds the keys in a complete command.",
                     Complexity = "O(N)",
                 },
-                new("getkeysandflags", -4, "7.0.0", Loading | Stale, CommandCommands.GetKeysAndFlags)
+                new("getkeysandflags", -3, "7.0.0", Loading | Stale, CommandCommands.GetKeysAndFlags)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
@@ -259,42 +259,6 @@ internal static class ServerInspectionRows
         {
             Routing = Route.Router(RouterAction.Remember),
             Summary = "Shows every command that the server executes.",
-        },
-        new("slowlog", -2, "2.2.12", None)
-        {
-            Routing = Route.AnyShard,
-            Summary = "Inspects the log of slow commands.",
-            Subcommands =
-            [
-                new("get", -2, "2.2.12", Admin | Loading | Stale, SlowLogCommands.Get)
-                {
-                    Routing = Route.AllShards(MergeBy.SlowLog),
-                    Summary = "Shows the latest entries.",
-                    Tips = "request_policy:all_nodes nondeterministic_output",
-                    Syntax = "[count.int]",
-                    Complexity = "O(N)",
-                },
-                new("help", 2, "6.2.0", Loading | Stale, HelpCommand.Run)
-                {
-                    Routing = Route.AnyShard,
-                    Summary = "Explains the subcommands.",
-                    Complexity = "O(1)",
-                },
-                new("len", 2, "2.2.12", Admin | Loading | Stale, SlowLogCommands.Length)
-                {
-                    Routing = Route.AllShards(MergeBy.Sum),
-                    Summary = "Counts the entries.",
-                    Tips = "request_policy:all_nodes response_policy:agg_sum nondeterministic_output",
-                    Complexity = "O(1)",
-                },
-                new("reset", 2, "2.2.12", Admin | Loading | Stale, SlowLogCommands.Reset)
-                {
-                    Routing = Route.ChangeAll,
-                    Summary = "Removes all entries.",
-                    Tips = "request_policy:all_nodes response_policy:all_succeeded",
-                    Complexity = "O(N)",
-                },
-            ],
         },
         new("time", 1, "2.6.0", Loading | Stale | Fast, DataSetCommands.Time)
         {

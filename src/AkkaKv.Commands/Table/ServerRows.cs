@@ -18,7 +18,7 @@ internal static class ServerRows
         {
             Routing = Route.ChangeAll,
             Summary = "Saves the data set in the background.",
-            Syntax = "[schedule!SCHEDULE^3.2.2]",
+            Syntax = "[operation(schedule!SCHEDULE^3.2.2|cancel!CANCEL^8.1.0)]",
             Complexity = "O(1)",
         },
         new("flushall", -1, "1.0.0", Write, DataSetCommands.FlushAll)
@@ -57,7 +57,7 @@ internal static class ServerRows
         {
             Routing = Route.OneServerOnly,
             Summary = "Ends the server.",
-            Syntax = "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0]",
+            Syntax = "[nosave_save(nosave!NOSAVE|save!SAVE)] [now!NOW^7.0.0] [force!FORCE^7.0.0] [abort!ABORT^7.0.0] [safe!SAFE^9.0.0] [failover!FAILOVER^9.0.0]",
             Complexity = "O(N)",
         },
         new("swapdb", 3, "4.0.0", Write | Fast, DataSetCommands.SwapDatabases)

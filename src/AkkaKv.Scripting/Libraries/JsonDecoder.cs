@@ -145,6 +145,16 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
     private void PushArray()
     {
         CreateTable(state, 0, 0);
+        if (settings.MarksArrays)
+        {
+            // Each array has its own metatable, so a script that changes one cannot affect other scripts.
+            CreateTable(state, 0, 1);
+            PushBytes(state, JsonLibrary.ArrayMark);
+            PushBoolean(state, 1);
+            RawSet(state, -3);
+            _ = SetMetatable(state, -2);
+        }
+
         Next();
         if (_kind == Kind.ArrayEnd)
         {

@@ -45,8 +45,9 @@ internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuil
             throw new LuaErrorException($"Cannot serialise, excessive nesting ({depth})");
         }
 
-        long length = ArrayLength();
-        if (length > 0)
+        bool isMarked = IsMarkedAsArray();
+        long length = isMarked ? (long)RawLength(state, -1) : ArrayLength();
+        if (isMarked || length > 0)
         {
             WriteArray(length, depth);
         }
@@ -54,6 +55,20 @@ internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuil
         {
             WriteObject(depth);
         }
+    }
+
+    private bool IsMarkedAsArray()
+    {
+        if (GetMetatable(state, -1) == 0)
+        {
+            return false;
+        }
+
+        PushBytes(state, JsonLibrary.ArrayMark);
+        RawGet(state, -2);
+        bool isMarked = ToBoolean(state, -1) != 0;
+        Pop(state, 2);
+        return isMarked;
     }
 
     /// <summary>The highest index of a table that is an array; -1 if it is none.</summary>

@@ -10,6 +10,9 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>The library <c>cjson</c>.</summary>
 internal static unsafe class JsonLibrary
 {
+    /// <summary>A table whose metatable has this field is encoded as an array.</summary>
+    public static ReadOnlySpan<byte> ArrayMark => "__is_cjson_array"u8;
+
     /// <summary>Pushes the table of its functions.</summary>
     public static void Push(nint state)
     {
@@ -23,6 +26,7 @@ internal static unsafe class JsonLibrary
         HostFunctions.Add(state, "encode_keep_buffer", &EncodeKeepBuffer);
         HostFunctions.Add(state, "encode_invalid_numbers", &EncodeInvalidNumbers);
         HostFunctions.Add(state, "decode_invalid_numbers", &DecodeInvalidNumbers);
+        HostFunctions.Add(state, "decode_array_with_array_mt", &MarkArrays);
         Constant(state, "_NAME", "cjson");
         Constant(state, "_VERSION", "2.1.0");
         PushBytes(state, "null"u8);
@@ -161,6 +165,17 @@ internal static unsafe class JsonLibrary
         CheckCount(state, 1);
         runtime.Json.DecodeInvalidNumbers = Flag(state, 1, "decode_invalid_numbers", runtime.Json.DecodeInvalidNumbers);
         PushBoolean(state, runtime.Json.DecodeInvalidNumbers ? 1 : 0);
+        return 1;
+    }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static int MarkArrays(nint state) => HostFunctions.GuardLibrary(state, &MarkArraysBody);
+
+    private static int MarkArraysBody(LuaRuntime runtime, nint state)
+    {
+        CheckCount(state, 1);
+        runtime.Json.MarksArrays = Flag(state, 1, "decode_array_with_array_mt", runtime.Json.MarksArrays);
+        PushBoolean(state, runtime.Json.MarksArrays ? 1 : 0);
         return 1;
     }
 

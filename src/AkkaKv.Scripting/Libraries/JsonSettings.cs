@@ -19,6 +19,9 @@ internal sealed class JsonSettings
     /// <summary>Whether hexadecimal numbers, infinities and NaN are read.</summary>
     public bool DecodeInvalidNumbers { get; set; } = true;
 
+    /// <summary>Whether decoded arrays get a metatable that marks them, so that an empty one is encoded as an array again.</summary>
+    public bool MarksArrays { get; set; }
+
     public int Precision { get; set; } = 14;
 
     public bool KeepBuffer { get; set; } = true;

@@ -193,6 +193,15 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     public static partial void SetReserved(nint state, int table);
 
+    /// <summary>Pushes the metatable of a value; returns 0 and pushes nothing if it has none.</summary>
+    [LibraryImport(Library, EntryPoint = "lua_getmetatable")]
+    [SuppressGCTransition]
+    public static partial int GetMetatable(nint state, int index);
+
+    /// <summary>Pops a table and makes it the metatable of a value.</summary>
+    [LibraryImport(Library, EntryPoint = "lua_setmetatable")]
+    public static partial int SetMetatable(nint state, int index);
+
     [LibraryImport(Library, EntryPoint = "lua_next")]
     [SuppressGCTransition]
     public static partial int Next(nint state, int table);

@@ -51,7 +51,7 @@ redis.log = function(...)
     end
     level = box.whole(level)
     if level < 0 or level > 3 then
-        fail("Invalid debug level.")
+        fail(box.version_number >= 0x080000 and "Invalid log level." or "Invalid debug level.")
     end
     local parts = {}
     for i = 2, select("#", ...) do
@@ -97,6 +97,7 @@ redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE, redis.REPL_REPLICA, redis.REP
 redis.LOG_DEBUG, redis.LOG_VERBOSE, redis.LOG_NOTICE, redis.LOG_WARNING = 0.0, 1.0, 2.0, 3.0
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = box.version, box.version_number
 base.redis = redis
+base.os = { clock = host.clock }
 
 for _, name in ipairs({ "cjson", "cmsgpack", "struct" }) do
     local library = {}
@@ -118,6 +119,8 @@ local globals = {}
 for name, value in pairs(base) do
     globals[name] = type(value) == "table" and protect(value) or value
 end
+-- Valkey's name for the same table.
+globals.server = globals.redis
 local function missing(_, name)
     error("Script attempted to access nonexistent global variable '" .. tostring(text(name)) .. "'", 2)
 end
@@ -161,6 +164,7 @@ local at_load = setmetatable({
     REDIS_VERSION_NUM = redis.REDIS_VERSION_NUM,
 }, { __index = missing })
 local globals_at_load = setmetatable({ redis = protect(at_load) }, { __index = missing })
+globals_at_load.server = globals_at_load.redis
 local front_metatable = getmetatable(front)
 function box.begin_load()
     front_metatable.__index = globals_at_load

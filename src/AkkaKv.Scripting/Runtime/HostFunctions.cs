@@ -34,6 +34,7 @@ internal static unsafe class HostFunctions
         Add(state, "set_repl", &SetRepl);
         Add(state, "acl_check_cmd", &AclCheckCmd);
         Add(state, "register_function", &RegisterFunction);
+        Add(state, "clock", &Clock);
         Add(state, "random", &Random);
         Add(state, "seed_random", &SeedRandom);
         Add(state, "hyperbolic", &Hyperbolic);
@@ -337,6 +338,15 @@ internal static unsafe class HostFunctions
         }
 
         PushBytes(state, Encoding.Latin1.GetBytes(message));
+        return 1;
+    }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static int Clock(nint state) => Guard(state, &ClockBody);
+
+    private static int ClockBody(LuaRuntime runtime, nint state)
+    {
+        PushNumber(state, runtime.Host.ClockSeconds);
         return 1;
     }
 

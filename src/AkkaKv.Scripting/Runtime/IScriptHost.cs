@@ -5,6 +5,9 @@ namespace AkkaKv.Scripting.Runtime;
 /// <summary>What a running script asks of its surroundings. Called on the thread that runs the script, while it runs.</summary>
 public interface IScriptHost
 {
+    /// <summary>What <c>os.clock</c> returns: seconds on a monotonic clock. A host without a clock has 0.</summary>
+    double ClockSeconds => 0;
+
     /// <summary>
     /// Runs a command. Returns its reply as it would go over the wire, a refusal as an error reply; valid until the next call. <paramref name="request"/> is not kept.
     /// </summary>

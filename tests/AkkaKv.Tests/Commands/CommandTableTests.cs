@@ -48,8 +48,7 @@ public sealed class CommandTableTests
     [InlineData("xread", "[COUNT <count>] [BLOCK <milliseconds>] STREAMS <key> ... <id> ...")]
     [InlineData("geosearch", "<key> (FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>) (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI)) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
-    [InlineData("client|kill", "(<ip:port> | ([ID <client-id>] | [TYPE NORMAL | MASTER | SLAVE | REPLICA | PUBSUB] | [USER <username>] | [ADDR <ip:port>] | [LADDR <ip:port>] "
-        + "| [SKIPME <yes/no>]) ...)")]
+    [InlineData("client|setinfo", "(LIB-NAME <libname> | LIB-VER <libver>)")]
     public void Arguments_are_shown_as_people_write_them(string name, string usage) =>
         Assert.Equal(usage, string.Join(' ', Table.FindServed(Encoding.ASCII.GetBytes(name))!.Arguments.Select(argument => argument.Usage)));
 

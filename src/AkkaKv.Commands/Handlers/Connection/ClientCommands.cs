@@ -13,25 +13,15 @@ internal static class ClientCommands
     public static void Info(CommandContext context)
     {
         var text = new StringBuilder();
-        ClientDescription.Append(text, context.Session, context.NowMs, context.Args);
+        ClientDescription.Append(text, context.Session, context.NowMs, context.Args, context.Settings.RepliesAsRedis8);
         context.Reply.Verbatim(Encoding.UTF8.GetBytes(text.Append('\n').ToString()), "txt"u8);
     }
 
     public static void List(CommandContext context)
     {
         Arguments args = context.Args;
-        IEnumerable<ClientSession> sessions = context.Engine.Sessions.All;
-        if (args.Count == 4 && context.IsWord(2, "TYPE"u8))
-        {
-            if (!ClientTypes.TryParse(args[3], out ClientType type))
-            {
-                context.Reply.Error($"ERR Unknown client type '{Encoding.Latin1.GetString(args[3])}'");
-                return;
-            }
-
-            sessions = sessions.Where(session => ClientTypes.Of(session) == type);
-        }
-        else if (args.Count > 3 && context.IsWord(2, "ID"u8))
+        IEnumerable<ClientSession> sessions;
+        if (ListsOnlyIds(context))
         {
             var chosen = new List<ClientSession>();
             for (int i = 3; i < args.Count; i++)
@@ -50,9 +40,12 @@ internal static class ClientCommands
 
             sessions = chosen;
         }
-        else if (args.Count != 2)
+        else if (ClientFilter.Read(context, skipsOwn: false) is { } filter)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            sessions = context.Engine.Sessions.All.Where(filter.Matches);
+        }
+        else
+        {
             return;
         }
 
@@ -61,7 +54,7 @@ internal static class ClientCommands
         // A router shows the line of the shard at which its client waits, in place of the client's usual one.
         foreach (ClientSession session in sessions.Where(session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
-            ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default);
+            ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
             text.Append('\n');
         }
 
@@ -104,7 +97,7 @@ internal static class ClientCommands
 
         if (!ClientNames.TryRead(context.Args[3], out string value))
         {
-            context.Reply.Error($"ERR {option.ToLowerInvariant()} cannot contain spaces, newlines or special characters.");
+            context.Reply.Error($"ERR {(context.Settings.RepliesAsRedis8 ? option : option.ToLowerInvariant())} cannot contain spaces, newlines or special characters.");
             return;
         }
 
@@ -138,6 +131,30 @@ internal static class ClientCommands
         }
     }
 
+    /// <summary>CLIENT CAPA capability…. Unknown ones are ignored, so that newer clients can connect.</summary>
+    public static void Capabilities(CommandContext context)
+    {
+        for (int i = 2; i < context.Args.Count; i++)
+        {
+            context.Session.TakesRedirects |= context.IsWord(i, "REDIRECT"u8);
+        }
+
+        context.Reply.Ok();
+    }
+
+    public static void ImportSource(CommandContext context)
+    {
+        if (!context.Settings.ImportMode && !context.IsWord(2, "OFF"u8) && context.Session.Router is not { IsReplaying: true })
+        {
+            context.Reply.Error("ERR Server is not in import mode"u8);
+        }
+        else if (TryReadSwitch(context, 2, out bool on))
+        {
+            context.Session.IsImportSource = on;
+            context.Reply.Ok();
+        }
+    }
+
     public static void Reply(CommandContext context)
     {
         ClientSession session = context.Session;
@@ -164,6 +181,18 @@ internal static class ClientCommands
         {
             context.Reply.Error(ErrorText.Syntax);
         }
+    }
+
+    /// <summary>Redis's form with ID keeps the order of the ids, and has errors of its own.</summary>
+    private static bool ListsOnlyIds(CommandContext context)
+    {
+        bool isOnlyIds = context.Args.Count > 3 && context.IsWord(2, "ID"u8);
+        for (int i = 4; isOnlyIds && i < context.Args.Count; i++)
+        {
+            isOnlyIds = !ClientFilter.IsName(context.Args[i]);
+        }
+
+        return isOnlyIds;
     }
 
     private static bool TryReadSwitch(CommandContext context, int index, out bool on)

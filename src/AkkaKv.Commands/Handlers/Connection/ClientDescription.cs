@@ -15,20 +15,31 @@ internal static class ClientDescription
     /// <param name="session">The connection.</param>
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="running">The request of the connection that runs; default: none does.</param>
-    public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default)
+    /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
+    public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default, bool asRedis8 = false)
     {
         ConnectionBuffers buffers = session.Host.Buffers;
         long replyBytes = session.Output.Length;
         long queuedBytes = session.Transaction?.QueuedBytes ?? 0;
+        string watched = asRedis8 ? string.Create(CultureInfo.InvariantCulture, $" watch={session.Watched.Count}") : "";
+        string sharing = asRedis8 ? string.Create(CultureInfo.InvariantCulture, $" omem-shared=0 omem-unshared={buffers.Unsent}") : "";
         text.Append(
             CultureInfo.InvariantCulture,
             $"id={session.Id} addr={session.ShownAddress} laddr={session.ShownLocalAddress} fd={session.Host.SocketNumber} name={session.Name}"
-            + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session)} db={session.DatabaseIndex}"
+            + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session, asRedis8)} db={session.DatabaseIndex}"
             + $" sub={session.Subscriptions?.ChannelCount ?? 0} psub={session.Subscriptions?.PatternCount ?? 0} ssub={session.Subscriptions?.ShardChannelCount ?? 0}"
-            + $" multi={session.Transaction?.Commands.Count ?? -1} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
-            + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent} tot-mem={ClientMemory.Of(session)}"
+            + $" multi={session.Transaction?.Commands.Count ?? -1}{watched} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
+            + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent}{sharing} tot-mem={ClientMemory.Of(session)}"
             + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} resp={session.Reply.RespVersion}"
             + $" lib-name={session.LibraryName} lib-ver={session.LibraryVersion}");
+        if (asRedis8)
+        {
+            SessionTraffic traffic = session.Traffic;
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $" io-thread=0 tot-net-in={traffic.RequestBytes} tot-net-out={traffic.ReplyBytes} tot-cmds={traffic.Commands}"
+                + $" read-events={traffic.Pipelines} avg-pipeline-len-sum={traffic.Requests} avg-pipeline-len-cnt={traffic.Pipelines}");
+        }
     }
 
     /// <summary>A request is kept as long as it runs, waits or is held back.</summary>
@@ -47,7 +58,8 @@ internal static class ClientDescription
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;
 
-    private static string Flags(ClientSession session)
+    /// <summary>The letters of the field <c>flags</c>.</summary>
+    public static string Flags(ClientSession session, bool showsReadOnly)
     {
         var flags = new StringBuilder();
         _ = session.Kind switch
@@ -66,8 +78,10 @@ internal static class ClientDescription
         AppendIf(flags, session.Watched.IsDirty, 'd');
         AppendIf(flags, session.IsClosing, 'c');
         AppendIf(flags, session.IsUnix, 'U');
+        AppendIf(flags, showsReadOnly && session.ReadsReplicas, 'r');
         AppendIf(flags, session.IsNoEvict, 'e');
         AppendIf(flags, session.IsNoTouch, 'T');
+        AppendIf(flags, session.IsImportSource, 'I');
         return flags.Length == 0 ? "N" : flags.ToString();
     }
 

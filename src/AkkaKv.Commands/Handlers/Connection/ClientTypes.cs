@@ -25,7 +25,7 @@ internal static class ClientTypes
         (ReadOnlyMemory<byte> Word, ClientType Type)[] words =
         [
             ("normal"u8.ToArray(), ClientType.Normal), ("master"u8.ToArray(), ClientType.Master), ("slave"u8.ToArray(), ClientType.Replica),
-            ("replica"u8.ToArray(), ClientType.Replica), ("pubsub"u8.ToArray(), ClientType.PubSub),
+            ("primary"u8.ToArray(), ClientType.Master), ("replica"u8.ToArray(), ClientType.Replica), ("pubsub"u8.ToArray(), ClientType.PubSub),
         ];
         foreach ((ReadOnlyMemory<byte> known, ClientType knownType) in words)
         {

@@ -76,6 +76,7 @@ internal static class ClientWaitingCommands
         {
             session.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8);
             context.Engine.Statistics.RecordError(session.Reply.LastErrorCode);
+            context.Engine.Calls.GaveUp(session, failed: true);
             context.Engine.Unblock(session);
         }
         else
@@ -101,6 +102,6 @@ internal static class ClientWaitingCommands
             return false;
         }
 
-        return true;
+        return !context.RefusesAsTooLong(timeoutMs);
     }
 }

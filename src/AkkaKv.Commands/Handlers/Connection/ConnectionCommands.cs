@@ -82,6 +82,7 @@ internal static class ConnectionCommands
         session.IsNoEvict = false;
         session.IsNoTouch = false;
         session.ReadsReplicas = false;
+        session.IsImportSource = false;
         session.ReplyMode = ReplyMode.On;
         context.Engine.LogOut(session);
         reply.Muted = false;

@@ -6,12 +6,12 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>Writes a command's row as COMMAND INFO and COMMAND DOCS show it.</summary>
 internal static class CommandDescription
 {
-    public static void WriteInfo(ReplyWriter reply, CommandRow row)
+    public static void WriteInfo(ReplyWriter reply, CommandRow row, RedisVersion version)
     {
         reply.Array(10);
         reply.Bulk(row.FullName);
         reply.Integer(row.Arity);
-        var flags = CommandFlagNames.All.Where(pair => row.Has(pair.Flag)).ToArray();
+        var flags = CommandFlagNames.All.Where(pair => (row.FlagsAt(version) & pair.Flag) != 0).ToArray();
         reply.Set(flags.Length);
         foreach ((_, string name) in flags)
         {
@@ -22,14 +22,14 @@ internal static class CommandDescription
         reply.Integer(first);
         reply.Integer(last);
         reply.Integer(step);
-        var categories = AclCategoryNames.All.Where(pair => (row.AllCategories & pair.Category) != 0).ToArray();
+        var categories = AclCategoryNames.All.Where(pair => (row.CategoriesAt(version) & pair.Category) != 0).ToArray();
         reply.Set(categories.Length);
         foreach ((_, string name) in categories)
         {
             reply.SimpleString(System.Text.Encoding.ASCII.GetBytes("@" + name));
         }
 
-        string[] tips = row.Tips.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] tips = row.TipsAt(version).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         reply.Set(tips.Length);
         foreach (string tip in tips)
         {
@@ -46,7 +46,7 @@ internal static class CommandDescription
         reply.Set(subcommands.Length);
         foreach (CommandRow subcommand in subcommands)
         {
-            WriteInfo(reply, subcommand);
+            WriteInfo(reply, subcommand, version);
         }
     }
 

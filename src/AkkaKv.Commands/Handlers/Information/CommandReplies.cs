@@ -9,23 +9,23 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>What COMMAND and its subcommands answer, from the table of a data node or of another port. Only served commands are shown.</summary>
 internal static class CommandReplies
 {
-    public static void All(CommandTable table, ReplyWriter reply)
+    public static void All(CommandTable table, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70)
     {
         CommandRow[] rows = [.. table.Served];
         reply.Array(rows.Length);
         foreach (CommandRow row in rows)
         {
-            CommandDescription.WriteInfo(reply, row);
+            CommandDescription.WriteInfo(reply, row, version);
         }
     }
 
     public static void Count(CommandTable table, ReplyWriter reply) => reply.Integer(table.Served.Count());
 
-    public static void Info(CommandTable table, in Arguments request, ReplyWriter reply)
+    public static void Info(CommandTable table, in Arguments request, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70)
     {
         if (request.Count == 2)
         {
-            All(table, reply);
+            All(table, reply, version);
             return;
         }
 
@@ -34,7 +34,7 @@ internal static class CommandReplies
         {
             if (table.FindServed(request[i]) is { } row)
             {
-                CommandDescription.WriteInfo(reply, row);
+                CommandDescription.WriteInfo(reply, row, version);
             }
             else
             {
@@ -69,7 +69,7 @@ internal static class CommandReplies
         }
     }
 
-    public static void List(CommandTable table, in Arguments request, ReplyWriter reply)
+    public static void List(CommandTable table, in Arguments request, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70)
     {
         Func<CommandRow, bool>? filter = null;
         if (request.Count == 5 && Ascii.EqualsIgnoreCase(request[2], "FILTERBY"u8))
@@ -79,7 +79,7 @@ internal static class CommandReplies
             if (Ascii.EqualsIgnoreCase(request[3], "ACLCAT"u8))
             {
                 AclCategories category = AclCategoryNames.All.FirstOrDefault(pair => pair.Name.Equals(asked, StringComparison.OrdinalIgnoreCase)).Category;
-                filter = row => (row.AllCategories & category) != 0;
+                filter = row => (row.CategoriesAt(version) & category) != 0;
             }
             else if (Ascii.EqualsIgnoreCase(request[3], "PATTERN"u8))
             {

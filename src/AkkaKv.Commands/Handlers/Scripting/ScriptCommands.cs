@@ -4,7 +4,7 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
 
-/// <summary>SCRIPT LOAD, EXISTS, FLUSH, KILL, DEBUG, and what FUNCTION shares with it.</summary>
+/// <summary>SCRIPT LOAD, EXISTS, SHOW, FLUSH, KILL, DEBUG, and what FUNCTION shares with it.</summary>
 internal static class ScriptCommands
 {
     public static void Load(CommandContext context)
@@ -33,6 +33,18 @@ internal static class ScriptCommands
         {
             context.Reply.Integer(
                 ScriptDigest.TryParse(context.Args[i], out ScriptDigest digest) && context.Engine.Scripts.Cache.Find(digest) is not null ? 1 : 0);
+        }
+    }
+
+    public static void Show(CommandContext context)
+    {
+        if (context.Engine.Scripts.Cache.Find(context.Args[2]) is { } script)
+        {
+            context.Reply.Bulk(script.Source);
+        }
+        else
+        {
+            context.Reply.Error("NOSCRIPT No matching script."u8);
         }
     }
 
@@ -83,7 +95,15 @@ internal static class ScriptCommands
     /// <summary>There is no debugger: scripts run the same in every mode.</summary>
     public static void Debug(CommandContext context)
     {
-        if (context.IsWord(2, "NO"u8))
+        if (context.Args.Count > 4)
+        {
+            context.WrongArgumentCount();
+        }
+        else if (context.Args.Count == 4 && !context.IsWord(3, "LUA"u8))
+        {
+            context.Reply.Error($"ERR No scripting engine found with name '{ErrorText.Shown(context.Args[3])}' to enable debug");
+        }
+        else if (context.IsWord(2, "NO"u8))
         {
             context.Reply.Ok();
         }

@@ -14,6 +14,8 @@ internal static class ProcessCommands
         bool now = false;
         bool force = false;
         bool abort = false;
+        bool safe = false;
+        bool failover = false;
         for (int i = 1; i < context.Args.Count; i++)
         {
             if (context.IsWord(i, "NOSAVE"u8) && save != true)
@@ -36,6 +38,15 @@ internal static class ProcessCommands
             {
                 abort = true;
             }
+            else if (context.IsWord(i, "SAFE"u8))
+            {
+                safe = true;
+            }
+            else if (context.IsWord(i, "FAILOVER"u8))
+            {
+                // Nothing more is needed: every master that stops tries to hand its role to a replica.
+                failover = true;
+            }
             else
             {
                 context.Reply.Error(ErrorText.Syntax);
@@ -43,9 +54,16 @@ internal static class ProcessCommands
             }
         }
 
-        if (abort && (save is not null || now || force))
+        if (abort && (save is not null || now || force || safe || failover))
         {
             context.Reply.Error(ErrorText.Syntax);
+            return;
+        }
+
+        if (safe && !force && IsMasterOfSlots(context.Engine))
+        {
+            context.Engine.Server.Log(3, "SHUTDOWN SAFE is refused, because this node is the master of a shard with slots. Fail over first, or add FORCE.");
+            context.Reply.Error("ERR Errors trying to SHUTDOWN. Check logs."u8);
             return;
         }
 
@@ -73,6 +91,12 @@ internal static class ProcessCommands
 
     public static void SaveInBackground(CommandContext context)
     {
+        if (context.Args.Count == 2 && context.IsWord(1, "CANCEL"u8))
+        {
+            CancelSave(context);
+            return;
+        }
+
         if (context.Args.Count > 2 || (context.Args.Count == 2 && !context.IsWord(1, "SCHEDULE"u8)))
         {
             context.Reply.Error(ErrorText.Syntax);
@@ -132,5 +156,20 @@ internal static class ProcessCommands
 
         string text = $"AkkaKv {context.Engine.Server.Facts.ProductVersion}, speaking Redis {context.Settings.RedisVersion.Number()}\n";
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(text), "txt"u8);
+    }
+
+    private static bool IsMasterOfSlots(CommandEngine engine) =>
+        !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
+
+    private static void CancelSave(CommandContext context)
+    {
+        SaveResult result = context.Engine.Server.CancelSave();
+        if (result.Error is { } error)
+        {
+            context.Reply.Error(error);
+            return;
+        }
+
+        context.Reply.SimpleString(result.IsScheduled ? "Scheduled background saving cancelled"u8 : "Background saving cancelled"u8);
     }
 }

@@ -1,0 +1,173 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Connection;
+
+/// <summary>The filters of CLIENT KILL and CLIENT LIST. All must hold; one that is given twice has its last value, as in Redis.</summary>
+internal sealed class ClientFilter
+{
+    private const int FirstArgument = 2;
+    private const string Negation = "NOT-";
+    private const string SyntaxError = "ERR syntax error";
+
+    /// <summary>Valkey's letters. Some stand for states that no connection has here.</summary>
+    private const string KnownFlags = "ABEIMNOPRSTUbcdeirtux";
+
+    private static readonly string[] Negatable = ["ID", "TYPE", "ADDR", "LADDR", "USER", "NAME", "FLAGS", "LIB-NAME", "LIB-VER", "DB", "CAPA", "IP"];
+    private static readonly string[] Names = [.. Negatable, .. Negatable.Select(name => Negation + name), "MAXAGE", "IDLE", "SKIPME"];
+
+    private readonly CommandContext _context;
+    private readonly Dictionary<string, Func<ClientSession, bool>> _tests = new(StringComparer.Ordinal);
+    private int _index = FirstArgument;
+    private bool _skipsOwn;
+
+    private ClientFilter(CommandContext context, bool skipsOwn)
+    {
+        _context = context;
+        _skipsOwn = skipsOwn;
+    }
+
+    /// <summary>Whether only blocked connections match.</summary>
+    public bool WantsBlocked { get; private set; }
+
+    /// <summary>Whether the word is the name of a filter.</summary>
+    public static bool IsName(ReadOnlySpan<byte> word) => FindName(word) is not null;
+
+    /// <summary>Reads the filters of the running command; null after an error reply.</summary>
+    /// <param name="context">The command.</param>
+    /// <param name="skipsOwn">What holds without SKIPME.</param>
+    public static ClientFilter? Read(CommandContext context, bool skipsOwn)
+    {
+        var filter = new ClientFilter(context, skipsOwn);
+        while (filter._index < context.Args.Count)
+        {
+            if (filter.ReadOne() is { } error)
+            {
+                context.Reply.Error(error);
+                return null;
+            }
+        }
+
+        return filter;
+    }
+
+    public bool Matches(ClientSession session) => (!_skipsOwn || session != _context.Session) && _tests.Values.All(test => test(session));
+
+    private static string? FindName(ReadOnlySpan<byte> word)
+    {
+        foreach (string name in Names)
+        {
+            if (Ascii.EqualsIgnoreCase(word, name))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    private static string HostOf(string address) => address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
+
+    private string? ReadOne()
+    {
+        if (_index + 1 >= _context.Args.Count || FindName(_context.Args[_index]) is not { } name)
+        {
+            return SyntaxError;
+        }
+
+        ReadOnlySpan<byte> value = _context.Args[_index + 1];
+        _index += 2;
+        string text = Encoding.UTF8.GetString(value);
+        return name.Replace(Negation, "", StringComparison.Ordinal) switch
+        {
+            "ID" => ReadIds(name, value),
+            "TYPE" => ClientTypes.TryParse(value, out ClientType type)
+                ? Add(name, session => ClientTypes.Of(session) == type)
+                : $"ERR Unknown client type '{Encoding.Latin1.GetString(value)}'",
+            "USER" => _context.Engine.Access.Find(AclText.Of(value)) is { } user
+                ? Add(name, session => session.Account == user)
+                : $"ERR No such user '{Encoding.Latin1.GetString(value)}'",
+            "ADDR" => Add(name, session => session.ShownAddress == text),
+            "LADDR" => Add(name, session => session.ShownLocalAddress == text),
+            "IP" => Add(name, session => HostOf(session.ShownAddress) == text),
+            "NAME" => Add(name, session => text.Length > 0 && session.Name == text),
+            "LIB-NAME" => Add(name, session => text.Length > 0 && session.LibraryName == text),
+            "LIB-VER" => Add(name, session => text.Length > 0 && session.LibraryVersion == text),
+            "FLAGS" => ReadFlags(name, Encoding.Latin1.GetString(value)),
+            "CAPA" => text.All(letter => letter == 'r')
+                ? Add(name, session => text.Length == 0 || session.TakesRedirects)
+                : $"ERR Unknown capa found in the {(name == "CAPA" ? "provided" : name)} filter: {Encoding.Latin1.GetString(value)}",
+            "DB" => ReadDatabase(name, value),
+            "MAXAGE" => ReadSeconds(name, value, session => session.CreatedAtMs),
+            "IDLE" => ReadSeconds(name, value, session => session.LastInteractionMs),
+            _ => ReadSkip(value),
+        };
+    }
+
+    /// <summary>Returns null, which stands for no error.</summary>
+    private string? Add(string name, Func<ClientSession, bool> test)
+    {
+        _tests[name] = name.StartsWith(Negation, StringComparison.Ordinal) ? session => !test(session) : test;
+        return null;
+    }
+
+    private string? ReadIds(string name, ReadOnlySpan<byte> first)
+    {
+        bool isValid = DecimalNumber.TryParse(first, out long id) && id > 0;
+        HashSet<long> ids = [id];
+        for (; isValid && _index < _context.Args.Count && DecimalNumber.TryParse(_context.Args[_index], out id); _index++)
+        {
+            isValid = id > 0;
+            ids.Add(id);
+        }
+
+        return isValid ? Add(name, session => ids.Contains(session.Id)) : "ERR client-id should be greater than 0";
+    }
+
+    private string? ReadFlags(string name, string letters)
+    {
+        if (!letters.All(KnownFlags.Contains))
+        {
+            return $"ERR Unknown flags found in the {(name == "FLAGS" ? "provided" : name)} filter: {letters}";
+        }
+
+        char[] wanted = [.. letters.Distinct()];
+        WantsBlocked = name == "FLAGS" ? wanted.Contains('b') : WantsBlocked;
+        return Add(name, session => wanted.All(ClientDescription.Flags(session, showsReadOnly: true).Contains));
+    }
+
+    private string? ReadDatabase(string name, ReadOnlySpan<byte> value)
+    {
+        if (!DecimalNumber.TryParse(value, out long index) || index is < int.MinValue or > int.MaxValue)
+        {
+            return $"ERR {name} is not an integer or out of range";
+        }
+
+        int last = _context.Store.DatabaseCount - 1;
+        return index >= 0 && index <= last
+            ? Add(name, session => session.DatabaseIndex == index)
+            : string.Create(CultureInfo.InvariantCulture, $"ERR {name} number should be between 0 and {last}");
+    }
+
+    private string? ReadSeconds(string name, ReadOnlySpan<byte> value, Func<ClientSession, long> sinceMs)
+    {
+        // At 7.0 MAXAGE has one error for both mistakes.
+        if (!DecimalNumber.TryParse(value, out long seconds) || (seconds < 1 && name == "MAXAGE" && !_context.Settings.RepliesAsRedis8))
+        {
+            return $"ERR {name.ToLowerInvariant()} is not an integer or out of range";
+        }
+
+        return seconds > 0
+            ? Add(name, session => (_context.NowMs - sinceMs(session)) / 1000 >= seconds)
+            : $"ERR {name.ToLowerInvariant()} should be greater than 0";
+    }
+
+    private string? ReadSkip(ReadOnlySpan<byte> value)
+    {
+        _skipsOwn = Ascii.EqualsIgnoreCase(value, "yes"u8);
+        return _skipsOwn || Ascii.EqualsIgnoreCase(value, "no"u8) ? null : SyntaxError;
+    }
+}

@@ -1,0 +1,109 @@
+using AkkaKv.Commands.Statistics;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Server;
+
+/// <summary>SLOWLOG, and Valkey's COMMANDLOG, which shows the same log beside those of large requests and large replies.</summary>
+internal static class CommandLogCommands
+{
+    private const int DefaultCount = 10;
+
+    /// <summary>SLOWLOG GET [count].</summary>
+    public static void GetSlow(CommandContext context)
+    {
+        long count = DefaultCount;
+        if (context.Args.Count > 3)
+        {
+            context.WrongSubcommand();
+        }
+        else if (context.Args.Count == 2 || TryReadCount(context, out count))
+        {
+            Write(context.Reply, context.Engine.SlowLog, count);
+        }
+    }
+
+    /// <summary>SLOWLOG LEN.</summary>
+    public static void LengthOfSlow(CommandContext context) => context.Reply.Integer(context.Engine.SlowLog.Count);
+
+    /// <summary>SLOWLOG RESET.</summary>
+    public static void ResetSlow(CommandContext context)
+    {
+        context.Engine.SlowLog.Clear();
+        context.Reply.Ok();
+    }
+
+    /// <summary>COMMANDLOG GET count type.</summary>
+    public static void Get(CommandContext context)
+    {
+        if (TryReadCount(context, out long count) && FindLog(context, 3) is { } log)
+        {
+            Write(context.Reply, log, count);
+        }
+    }
+
+    /// <summary>COMMANDLOG LEN type.</summary>
+    public static void Length(CommandContext context)
+    {
+        if (FindLog(context, 2) is { } log)
+        {
+            context.Reply.Integer(log.Count);
+        }
+    }
+
+    /// <summary>COMMANDLOG RESET type.</summary>
+    public static void Reset(CommandContext context)
+    {
+        if (FindLog(context, 2) is { } log)
+        {
+            log.Clear();
+            context.Reply.Ok();
+        }
+    }
+
+    private static bool TryReadCount(CommandContext context, out long count)
+    {
+        if (DecimalNumber.TryParse(context.Args[2], out count) && count >= -1)
+        {
+            return true;
+        }
+
+        context.Reply.Error("ERR count should be greater than or equal to -1"u8);
+        return false;
+    }
+
+    /// <summary>The log that an argument names; null after an error reply.</summary>
+    private static CommandLog? FindLog(CommandContext context, int index)
+    {
+        CommandLog? log = context.IsWord(index, "SLOW"u8) ? context.Engine.SlowLog
+            : context.IsWord(index, "LARGE-REQUEST"u8) ? context.Engine.Calls.LargeRequests
+            : context.IsWord(index, "LARGE-REPLY"u8) ? context.Engine.Calls.LargeReplies
+            : null;
+        if (log is null)
+        {
+            context.Reply.Error("ERR type should be one of the following: slow, large-request, large-reply"u8);
+        }
+
+        return log;
+    }
+
+    private static void Write(ReplyWriter reply, CommandLog log, long count)
+    {
+        int shown = (int)(count < 0 ? log.Count : Math.Min(count, log.Count));
+        reply.Array(shown);
+        foreach (CommandLogEntry entry in log.Entries.Take(shown))
+        {
+            reply.Array(6);
+            reply.Integer(entry.Id);
+            reply.Integer(entry.TimeSeconds);
+            reply.Integer(entry.Amount);
+            reply.Array(entry.Arguments.Count);
+            foreach (byte[] argument in entry.Arguments)
+            {
+                reply.Bulk(argument);
+            }
+
+            reply.Bulk(entry.Address);
+            reply.Bulk(entry.ClientName);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>What one command has cost.</summary>
+/// <param name="Nanoseconds">Its run time, without the time in which it waited.</param>
+/// <param name="RequestBytes">The size of the request; 0 if a script made it.</param>
+/// <param name="ReplyBytes">The size of the reply.</param>
+internal readonly record struct CallCost(long Nanoseconds, long RequestBytes, long ReplyBytes)
+{
+    /// <summary>The type byte and the line end of a RESP header.</summary>
+    private const int HeaderBytes = 3;
+
+    private const int LineEndBytes = 2;
+
+    /// <summary>The size of a request as a RESP array, also if it came inline or in pieces.</summary>
+    public static long SizeOf(in Arguments request) => request.Raw.Length is > 0 and int length ? length : EncodedSize(request);
+
+    private static long EncodedSize(in Arguments request)
+    {
+        long bytes = HeaderBytes + Digits(request.Count);
+        for (int i = 0; i < request.Count; i++)
+        {
+            int length = request[i].Length;
+            bytes += HeaderBytes + Digits(length) + LineEndBytes + (long)length;
+        }
+
+        return bytes;
+    }
+
+    private static int Digits(int number)
+    {
+        int digits = 1;
+        for (; number >= 10; number /= 10)
+        {
+            digits++;
+        }
+
+        return digits;
+    }
+}

@@ -1,0 +1,98 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>Enters each command once in the statistics, the command logs and the hot keys.</summary>
+/// <remarks>
+/// A command that waits for keys runs in two parts, and is entered with their sum when it has its reply. Redis 7.0 counts the call when the wait begins, and logs nothing
+/// after a timeout. Redis 8.8 does both when the wait ends, however it ends.
+/// </remarks>
+internal sealed class CallRecorder(CommandEngine engine)
+{
+    private readonly ServerSettings _settings = engine.Settings;
+    private readonly ServerStatistics _statistics = engine.Statistics;
+
+    public CommandLog LargeRequests { get; } = new(engine.Settings, Setting.LargeRequestLogMaxLength);
+
+    public CommandLog LargeReplies { get; } = new(engine.Settings, Setting.LargeReplyLogMaxLength);
+
+    /// <summary>The collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
+    public HotKeys? HotKeys { get; set; }
+
+    /// <summary>A command has its reply, or waits for something other than keys.</summary>
+    public void Ran(ClientSession session, CommandRow row, in Arguments request, in CallCost cost, bool failed, long nowMs)
+    {
+        _statistics.RecordCall(row, cost.Nanoseconds, failed);
+        Log(session, row, request, cost, nowMs);
+    }
+
+    /// <summary>A command has found nothing and waits for keys.</summary>
+    public void BeganWait(BlockedOnKeys wait, long nanoseconds)
+    {
+        wait.Nanoseconds = nanoseconds;
+        if (!_settings.RepliesAsRedis8)
+        {
+            _statistics.RecordCall(wait.Row, nanoseconds, failed: false);
+        }
+    }
+
+    /// <summary>A command that waited for keys has its reply, which took <paramref name="nanoseconds"/> more.</summary>
+    public void EndedWait(ClientSession session, BlockedOnKeys wait, long nanoseconds, long replyBytes, bool failed, long nowMs)
+    {
+        Arguments request = wait.Request.View;
+        var cost = new CallCost(wait.Nanoseconds + nanoseconds, CallCost.SizeOf(request), replyBytes);
+        session.Traffic.ReplyBytes += replyBytes;
+        if (_settings.RepliesAsRedis8)
+        {
+            _statistics.RecordCall(wait.Row, cost.Nanoseconds, failed);
+        }
+        else
+        {
+            _statistics.RecordServed(wait.Row, nanoseconds, failed);
+        }
+
+        Log(session, wait.Row, request, cost, nowMs);
+    }
+
+    /// <summary>A timeout or CLIENT UNBLOCK ends the session's wait.</summary>
+    public void GaveUp(ClientSession session, bool failed)
+    {
+        if (_settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
+        {
+            EndedWait(session, wait, nanoseconds: 0, replyBytes: 0, failed, engine.Server.UnixTimeMicroseconds / 1000);
+        }
+    }
+
+    /// <summary>A negative threshold is never reached, because it is huge without its sign.</summary>
+    private static bool Reaches(long amount, long threshold) => (ulong)amount >= (ulong)threshold;
+
+    private void Log(ClientSession session, CommandRow row, in Arguments request, in CallCost cost, long nowMs)
+    {
+        session.Traffic.Commands++;
+        if (_settings.LatencyTracking)
+        {
+            _statistics.RecordLatency(row, cost.Nanoseconds);
+        }
+
+        long microseconds = cost.Nanoseconds / 1000;
+        if (Reaches(microseconds, _settings.SlowLogSlowerThanMicroseconds))
+        {
+            engine.SlowLog.Record(row, request, session, microseconds, nowMs);
+        }
+
+        if (Reaches(cost.RequestBytes, _settings.LargeRequestBytes) && cost.RequestBytes > 0)
+        {
+            LargeRequests.Record(row, request, session, cost.RequestBytes, nowMs);
+        }
+
+        if (Reaches(cost.ReplyBytes, _settings.LargeReplyBytes))
+        {
+            LargeReplies.Record(row, request, session, cost.ReplyBytes, nowMs);
+        }
+
+        HotKeys?.Record(row, request, cost, nowMs);
+    }
+}

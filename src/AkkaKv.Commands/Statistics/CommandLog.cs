@@ -1,0 +1,84 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>One command that was slow or large.</summary>
+/// <param name="Id">A number that grows.</param>
+/// <param name="TimeSeconds">When it ran, Unix seconds.</param>
+/// <param name="Amount">Its run time in microseconds, or its size in bytes.</param>
+/// <param name="Arguments">The command, shortened.</param>
+/// <param name="Address">The client's address.</param>
+/// <param name="ClientName">The client's name.</param>
+public sealed record CommandLogEntry(long Id, long TimeSeconds, long Amount, IReadOnlyList<byte[]> Arguments, string Address, string ClientName);
+
+/// <summary>The latest commands that reached a threshold of run time or size, newest first.</summary>
+public sealed class CommandLog
+{
+    private readonly LinkedList<CommandLogEntry> _entries = new();
+    private readonly ServerSettings _settings;
+    private readonly Setting<long> _lengthMax;
+    private long _nextId;
+
+    internal CommandLog(ServerSettings settings, Setting<long> lengthMax)
+    {
+        _settings = settings;
+        _lengthMax = lengthMax;
+    }
+
+    /// <summary>How many entries there are.</summary>
+    public int Count => _entries.Count;
+
+    /// <summary>The entries, newest first.</summary>
+    public IEnumerable<CommandLogEntry> Entries => _entries;
+
+    internal void Clear() => _entries.Clear();
+
+    internal void Record(CommandRow row, in Arguments request, ClientSession session, long amount, long nowMs)
+    {
+        if (!row.Has(CommandFlags.SkipSlowlog))
+        {
+            _entries.AddFirst(new CommandLogEntry(_nextId++, nowMs / 1000, amount, Shorten(row, request), session.ShownAddress, session.Name));
+        }
+
+        long lengthMax = _settings.Get(_lengthMax);
+        while (_entries.Count > lengthMax)
+        {
+            _entries.RemoveLast();
+        }
+    }
+
+    private List<byte[]> Shorten(CommandRow row, in Arguments request)
+    {
+        int argumentsMax = _settings.Get(Setting.SlowLogEntryMaxArguments);
+        int argumentLengthMax = (int)Math.Min(_settings.Get(Setting.SlowLogEntryMaxStringLength), int.MaxValue);
+        int count = Math.Min(request.Count, argumentsMax);
+        var shown = new List<byte[]>(count);
+        for (int i = 0; i < count; i++)
+        {
+            if (i == argumentsMax - 1 && request.Count > argumentsMax)
+            {
+                shown.Add(Encoding.ASCII.GetBytes($"... ({request.Count - argumentsMax + 1} more arguments)"));
+            }
+            else if (SecretArguments.Contain(row, request, i))
+            {
+                shown.Add(SecretArguments.Shown.ToArray());
+            }
+            else if (request[i].Length > argumentLengthMax)
+            {
+                byte[] more = Encoding.ASCII.GetBytes($"... ({request[i].Length - argumentLengthMax} more bytes)");
+                shown.Add([.. request[i][..argumentLengthMax], .. more]);
+            }
+            else
+            {
+                shown.Add(request[i].ToArray());
+            }
+        }
+
+        return shown;
+    }
+}

@@ -1,0 +1,142 @@
+using System.Collections;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Statistics;
+
+/// <summary>What HOTKEYS START was asked for.</summary>
+internal sealed class HotKeysOptions
+{
+    public bool ByTime { get; set; }
+
+    public bool ByBytes { get; set; }
+
+    /// <summary>How many keys are shown for each metric.</summary>
+    public int Count { get; set; } = 10;
+
+    /// <summary>0: until HOTKEYS STOP.</summary>
+    public long DurationMs { get; set; }
+
+    /// <summary>One of so many commands is counted for its keys.</summary>
+    public int SampleRatio { get; set; } = 1;
+
+    /// <summary>Null: all.</summary>
+    public BitArray? Slots { get; set; }
+}
+
+/// <summary>The run time and the bytes of some commands.</summary>
+internal sealed class HotKeysTotal
+{
+    public long Nanoseconds { get; private set; }
+
+    public long Bytes { get; private set; }
+
+    public void Add(long nanoseconds, long bytes) => (Nanoseconds, Bytes) = (Nanoseconds + nanoseconds, Bytes + bytes);
+}
+
+/// <summary>One collection of HOTKEYS. The keys of a command share its cost equally; a script's cost goes to the keys that it was given.</summary>
+internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long startedAtMs)
+{
+    /// <summary>The list of a larger request is not kept for the next one.</summary>
+    private const int KeptPositionsMax = 1024;
+
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    private readonly ProcessCounters _atStart = engine.Server.GetCounters();
+    private ProcessCounters _atStop;
+    private long? _stoppedAtMs;
+
+    public HotKeysOptions Options => options;
+
+    public long StartedAtMs => startedAtMs;
+
+    /// <summary>In nanoseconds; null if it was not asked for.</summary>
+    public HeaviestKeys? ByTime { get; } = options.ByTime ? new HeaviestKeys() : null;
+
+    /// <summary>Null if it was not asked for.</summary>
+    public HeaviestKeys? ByBytes { get; } = options.ByBytes ? new HeaviestKeys() : null;
+
+    public HotKeysTotal All { get; } = new();
+
+    /// <summary>The commands in the selected slots.</summary>
+    public HotKeysTotal Selected { get; } = new();
+
+    /// <summary>Those of them that were drawn.</summary>
+    public HotKeysTotal Sampled { get; } = new();
+
+    /// <summary>The processor time of the whole process during the collection.</summary>
+    public (long UserMs, long SystemMs) ProcessorTime
+    {
+        get
+        {
+            ProcessCounters last = _stoppedAtMs is null ? engine.Server.GetCounters() : _atStop;
+            return ((long)(1000 * (last.UserCpuSeconds - _atStart.UserCpuSeconds)), (long)(1000 * (last.SystemCpuSeconds - _atStart.SystemCpuSeconds)));
+        }
+    }
+
+    public long ElapsedMs(long nowMs) => Math.Max(0, (_stoppedAtMs ?? nowMs) - startedAtMs);
+
+    /// <summary>Whether commands are still counted. Stops the collection if its duration is over.</summary>
+    public bool IsActive(long nowMs)
+    {
+        if (_stoppedAtMs is null && options.DurationMs > 0 && nowMs - startedAtMs >= options.DurationMs)
+        {
+            Stop(startedAtMs + options.DurationMs);
+        }
+
+        return _stoppedAtMs is null;
+    }
+
+    public void Stop(long nowMs) => (_stoppedAtMs, _atStop) = (nowMs, engine.Server.GetCounters());
+
+    public void Record(CommandRow row, in Arguments request, in CallCost cost, long nowMs)
+    {
+        // The commands of a transaction are counted in place of EXEC, and a script in place of its commands.
+        if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
+        {
+            return;
+        }
+
+        long bytes = cost.RequestBytes + cost.ReplyBytes;
+        All.Add(cost.Nanoseconds, bytes);
+        FindKeys(row, request);
+        if (options.Slots is { } slots && (_keys.Count == 0 || !slots[KeySlot.Of(request[_keys[0].Position])]))
+        {
+            return;
+        }
+
+        Selected.Add(cost.Nanoseconds, bytes);
+        if (options.SampleRatio > 1 && engine.Random.Next() % (ulong)options.SampleRatio != 0)
+        {
+            return;
+        }
+
+        Sampled.Add(cost.Nanoseconds, bytes);
+        foreach ((int position, _) in _keys)
+        {
+            ReadOnlySpan<byte> key = request[position];
+            ulong hash = HeaviestKeys.Hash(key);
+            ByTime?.Add(key, hash, cost.Nanoseconds / _keys.Count);
+            ByBytes?.Add(key, hash, bytes / _keys.Count);
+        }
+    }
+
+    private void FindKeys(CommandRow row, in Arguments request)
+    {
+        _keys.Clear();
+        if (_keys.Capacity > KeptPositionsMax)
+        {
+            _keys.Capacity = 0;
+        }
+
+        if (row.OnlyKeyAt > 0 && !row.Has(CommandFlags.PubSub))
+        {
+            _keys.Add((row.OnlyKeyAt, row.Keys[0]));
+        }
+        else if (row.Keys.Count > 0 && !KeyExtraction.TryFind(row, request, _keys))
+        {
+            _keys.Clear();
+        }
+    }
+}
