@@ -61,8 +61,8 @@ public sealed class CommandContext
     /// <summary>Whether the command comes from this server's master, whose word on expiry and read-only counts.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
-    /// <summary>Whether the command repeats what another server has executed: this server's master, or the source of a slot move. Only that server decides what has expired.</summary>
-    internal bool IsReplicated => IsFromMaster || Session.Import is not null;
+    /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that server decides what has expired.</summary>
+    internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.IsImportSource && Settings.ImportMode);
 
     /// <summary>Whether the command runs inside EXEC.</summary>
     public bool IsInTransaction { get; internal set; }

@@ -74,7 +74,7 @@ internal sealed class ClientState
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
     /// <summary>Null if the client needs connections of its own.</summary>
-    public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking ? null
+    public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
         : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that repeat the state, but for the login and the subscriptions.</summary>

@@ -124,7 +124,7 @@ internal sealed class MemoryLimit
 
         for (int keys = 1; freed < toFree && !isLate; keys++)
         {
-            EvictionCandidate? victim = _engine.Settings.MaxMemoryPolicy.Order == EvictionOrder.None ? null : _victims.Find(nowMs);
+            EvictionCandidate? victim = _engine.Settings.MaxMemoryPolicy.Order == EvictionOrder.None || _engine.Settings.ImportMode ? null : _victims.Find(nowMs);
             if (victim is null)
             {
                 // The keys of a failed import are leftovers, which the second round removes.

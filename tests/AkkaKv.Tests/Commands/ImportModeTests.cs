@@ -1,0 +1,56 @@
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands;
+
+/// <summary><c>import-mode</c> and CLIENT IMPORT-SOURCE.</summary>
+public sealed class ImportModeTests : IDisposable
+{
+    private readonly TestNode _node = new();
+    private readonly TestClient _source;
+
+    public ImportModeTests()
+    {
+        _source = _node.Connect();
+        _node.Line("CONFIG SET import-mode yes");
+        _source.Line("CLIENT IMPORT-SOURCE ON");
+        _source.Line("SET k 1 PX 10");
+        _node.Replication.TakePropagated();
+        _node.Advance(100);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void An_expired_key_is_hidden_from_others_and_stays_for_the_source()
+    {
+        Assert.True(_node.Do("GET", "k").IsNull);
+        Assert.Equal(2, _source.Do("INCR", "k").Integer);
+        Assert.Equal("2", _source.Do("EVAL", "return redis.call('get', 'k')", "0").Text);
+        Assert.Equal(["INCR k"], _node.Propagated);
+    }
+
+    [Fact]
+    public void A_write_of_another_client_removes_the_expired_key_at_the_replicas_too()
+    {
+        Assert.Equal(1, _node.Do("INCR", "k").Integer);
+        Assert.Contains("DEL k", _node.Propagated);
+    }
+
+    [Fact]
+    public void Expiry_goes_on_when_the_mode_ends()
+    {
+        _node.Line("CONFIG SET import-mode no");
+        _node.Advance(100);
+
+        Assert.Equal(["DEL k"], _node.Propagated);
+    }
+
+    [Fact]
+    public void A_full_server_refuses_writes_instead_of_evicting()
+    {
+        _node.Line("CONFIG SET maxmemory-policy allkeys-random maxmemory 1");
+
+        Assert.StartsWith("(error) OOM", _source.Line("SET other 1"), StringComparison.Ordinal);
+        Assert.Equal(1, _node.Do("DBSIZE").Integer);
+    }
+}
