@@ -289,7 +289,7 @@ internal static class ClusterCommands
 
     private static void SetReadsReplicas(CommandContext context, bool reads)
     {
-        if (Find(context) is not null)
+        if (context.Session.TakesRedirects || Find(context) is not null)
         {
             context.Session.ReadsReplicas = reads;
             context.Reply.Ok();
