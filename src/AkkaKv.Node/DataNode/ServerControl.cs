@@ -66,6 +66,9 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public SaveResult Save(SaveKind kind) => persistence.Save(kind);
 
     /// <inheritdoc/>
+    public SaveResult CancelSave() => persistence.CancelSave();
+
+    /// <inheritdoc/>
     public string? Reload(ReloadOptions options) => persistence.Reload(options);
 
     /// <inheritdoc/>

@@ -126,6 +126,15 @@ internal sealed class NodePersistence
         return Begin() ? SaveResult.Done : SaveResult.Failed("ERR too many snapshots are being taken at this moment, try again later");
     }
 
+    /// <summary>BGSAVE CANCEL.</summary>
+    public SaveResult CancelSave()
+    {
+        var result = Running is not null ? SaveResult.Done : _isScheduled ? SaveResult.Scheduled : SaveResult.NothingToCancel;
+        _isScheduled = false;
+        Running?.Cancel();
+        return result;
+    }
+
     /// <summary>
     /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files stay in
     /// place. Returns what went wrong, or null; after an error the caller must not destroy the data.
