@@ -28,6 +28,9 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("there are no modules", ["module|load", "module|loadex", "module|unload"]),
         ("its lines have times and addresses", ["monitor"]),
         ("it tells of failovers, which a single server does not have", ["client|maint_notifications"]),
+        ("Redis 7.0 does not have them", [
+            "client|capa", "client|import-source", "script|show", "commandlog|get", "commandlog|help", "commandlog|len", "commandlog|reset",
+            "hotkeys|get", "hotkeys|help", "hotkeys|reset", "hotkeys|start", "hotkeys|stop"]),
         ("it takes seconds", ["pfselftest"]),
         ("without a subcommand it lists each server's own table", ["command"]),
     ];
