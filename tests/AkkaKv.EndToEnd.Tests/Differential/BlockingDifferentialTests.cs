@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -19,11 +20,17 @@ public sealed partial class BlockingDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_is_served_when_and_what_redis_server_serves_it(int seed, int respVersion)
+    public void Every_connection_is_served_when_and_what_redis_server_serves_it(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(Seeds))]
+    public void Every_connection_is_served_when_and_what_redis_8_serves_it(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
+
+    private static void Compare(Peer peer, int seed, int respVersion)
     {
-        using RealRedis redis = new();
+        using RealRedis redis = new(peer);
         using ReplicationTap tap = new(redis);
-        using TestNode node = new();
+        using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
         using RedisSide theirs = new(redis);
         OurSide ours = new(node);
         var random = new Random(seed);
@@ -61,7 +68,8 @@ public sealed partial class BlockingDifferentialTests
                 continue;
             }
 
-            foreach (string line in generator.Step(mayWait: free.Length > 1))
+            // Redis 8 propagates the commands of streams in forms that our stream does not have.
+            foreach (string line in generator.Step(mayWait: free.Length > 1).Where(line => peer == Peer.Redis70 || line[0] != 'X'))
             {
                 Do(actor, line);
             }
@@ -70,8 +78,25 @@ public sealed partial class BlockingDifferentialTests
         theirs.Control("DISCARD");
         theirs.Control($"SET {EndMarker.Replace(' ', '_')} x");
         Assert.Equal(
-            tap.ReadUntil(EndMarker.Replace(' ', '_')).Select(request => Moment().Replace(string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)), "moment")),
-            node.Replication.TakePropagated().Select(command => Moment().Replace(command, "moment")));
+            Comparable(peer, tap.ReadUntil(EndMarker.Replace(' ', '_')).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)))),
+            Comparable(peer, node.Replication.TakePropagated()));
+    }
+
+    /// <summary>Redis 8 sends SELECT behind MULTI and we before it, so there each command is shown with its database instead.</summary>
+    private static IEnumerable<string> Comparable(Peer peer, IEnumerable<string> stream)
+    {
+        string database = "";
+        foreach (string command in stream)
+        {
+            if (peer != Peer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
+            {
+                database = command + ": ";
+            }
+            else
+            {
+                yield return command is "MULTI" or "EXEC" ? command : database + Moment().Replace(command, "moment");
+            }
+        }
     }
 
     [RequiresProgramTheory("redis-server")]

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -10,42 +11,74 @@ public sealed class CommandTableDifferentialTests
     /// <summary>What COMMAND DOCS says in words of our own, or not at all: texts are nobody's interface.</summary>
     private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "subcommands"];
 
-    [RequiresProgram("redis-server")]
-    public void Every_command_of_redis_server_is_known_by_its_arity_first_key_and_last_key()
+    /// <summary>The arities that newer options have changed since Redis 7.0.</summary>
+    private static readonly Dictionary<string, long> NewerArities = new()
     {
-        using TestNode node = new();
-        using RealRedis redis = new();
+        // Valkey says -4, but needs seven arguments too.
+        ["cluster|migrateslots"] = -7,
+        ["cluster|replicate"] = -3,
+        ["command|getkeys"] = -3,
+        ["command|getkeysandflags"] = -3,
+        ["script|debug"] = -3,
+        ["zrank"] = -3,
+        ["zrevrank"] = -3,
+    };
+
+    /// <summary>The commands that have gained options since Redis 7.0. They must still describe every word that 7.0 describes.</summary>
+    private static readonly string[] WithNewerOptions =
+    [
+        "bgsave", "bitcount", "bitop", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hscan", "script|debug", "set",
+        "shutdown", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zrank", "zrevrank", "zunion", "zunionstore",
+    ];
+
+    [RequiresProgram("redis-server")]
+    public void Every_command_of_redis_server_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Redis70);
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void Every_core_command_of_redis_8_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Redis88);
+
+    [RequiresProgram(Peer.ValkeyServer)]
+    public void Every_core_command_of_valkey_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Valkey);
+
+    [RequiresProgram("redis-server")]
+    public void Flags_categories_and_tips_of_all_commands_are_those_of_redis_server() => CompareProperties(Peer.Redis70);
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void Flags_categories_and_tips_of_all_core_commands_are_those_of_redis_8() => CompareProperties(Peer.Redis88);
+
+    private static void CompareArities(Peer peer)
+    {
+        using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
+        using RealRedis redis = new(peer);
         using RawConnection connection = redis.Connect();
-        RespValue listed = connection.Ask("COMMAND", "LIST");
+        Dictionary<string, RespValue> ours = CoreCommands(node.Do("COMMAND"));
         List<string> wrong = [];
-        foreach (RespValue name in listed.Items)
+        foreach ((string name, RespValue theirs) in CoreCommands(connection.Ask("COMMAND")))
         {
-            RespValue theirs = connection.Ask("COMMAND", "INFO", name.Text)[0];
-            RespValue ours = node.Do("COMMAND", "INFO", name.Text)[0];
-            if (ours.IsNull)
+            // The peer may be one that lacks the newer option.
+            long arity = NewerArities.GetValueOrDefault(name, theirs[1].Integer);
+            if (!ours.TryGetValue(name, out RespValue? own))
             {
-                wrong.Add(name.Text + " is unknown");
+                wrong.Add(name + " is unknown");
             }
-            else if (!theirs.Items.Take(6).Where((_, i) => i != 2).Select(item => item.ToString()).SequenceEqual(
-                ours.Items.Take(6).Where((_, i) => i != 2).Select(item => item.ToString())))
+            else if (own[1].Integer != arity || Enumerable.Range(3, 3).Any(i => theirs[i].Integer != own[i].Integer))
             {
-                wrong.Add($"{name.Text}: {string.Join(' ', theirs.Items.Take(6))} is {string.Join(' ', ours.Items.Take(6))} here");
+                wrong.Add($"{string.Join(' ', theirs.Items.Take(6))} is {string.Join(' ', own.Items.Take(6))} here");
             }
         }
 
-        Assert.Empty(wrong);
+        AssertNone(wrong);
     }
 
-    [RequiresProgram("redis-server")]
-    public void Flags_categories_and_tips_of_all_commands_are_those_of_redis_server()
+    private static void CompareProperties(Peer peer)
     {
-        using TestNode node = new();
-        using RealRedis redis = new();
+        using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
+        using RealRedis redis = new(peer);
         using RawConnection connection = redis.Connect();
         Dictionary<string, string> theirs = Properties(connection.Ask("COMMAND"));
         Dictionary<string, string> ours = Properties(node.Do("COMMAND"));
         Assert.True(theirs.Count > 350, $"only {theirs.Count} commands");
-        Assert.Empty(theirs.Where(pair => ours.GetValueOrDefault(pair.Key) != pair.Value).Select(pair => $"{pair.Key}: {pair.Value} is {ours.GetValueOrDefault(pair.Key)} here"));
+        AssertNone(theirs.Where(pair => ours.GetValueOrDefault(pair.Key) != pair.Value).Select(pair => $"{pair.Key}: {pair.Value} is {ours.GetValueOrDefault(pair.Key)} here"));
     }
 
     [RequiresProgram("redis-server")]
@@ -57,14 +90,31 @@ public sealed class CommandTableDifferentialTests
         Dictionary<string, string> theirs = Arguments(connection.Ask("COMMAND", "DOCS"));
         Dictionary<string, string> ours = Arguments(node.Do("COMMAND", "DOCS"));
         Assert.True(theirs.Count > 250, $"only {theirs.Count} commands have arguments");
-        Assert.Empty(theirs.Where(pair => ours.TryGetValue(pair.Key, out string? own) && own != pair.Value)
+        AssertNone(theirs
+            .Where(pair => ours.TryGetValue(pair.Key, out string? own) && (WithNewerOptions.Contains(pair.Key) ? Tokens(pair.Value).Except(Tokens(own)).Any() : own != pair.Value))
             .Select(pair => $"{pair.Key}: {pair.Value} is {ours[pair.Key]} here"));
         Assert.Empty(theirs.Keys.Except(ours.Keys));
     }
 
+    private static void AssertNone(IEnumerable<string> differences)
+    {
+        string all = string.Join('\n', differences);
+        Assert.True(all.Length == 0, all);
+    }
+
+    /// <summary>The words of the options in a description of arguments, which are its only upper-case words.</summary>
+    private static IEnumerable<string> Tokens(string arguments) =>
+        arguments.Split([' ', ',', '"', '[', ']']).Where(word => word.Length > 0 && char.IsAsciiLetterUpper(word[0]));
+
+    /// <summary>Commands and subcommands by their full names, without arrays and modules (vector sets are one).</summary>
+    private static Dictionary<string, RespValue> CoreCommands(RespValue commands) => commands.Items
+        .Where(command => command[2].Items.All(flag => flag.Text != "module") && command[6].Items.All(category => category.Text != "@array"))
+        .SelectMany(command => (RespValue[])[command, .. command[9].Items])
+        .ToDictionary(command => command[0].Text);
+
     /// <summary>What COMMAND tells of each command and subcommand as sets without an order.</summary>
     private static Dictionary<string, string> Properties(RespValue commands) =>
-        commands.Items.SelectMany(command => (RespValue[])[command, .. command[9].Items]).ToDictionary(
+        CoreCommands(commands).Values.ToDictionary(
             command => command[0].Text,
             command => string.Join(" / ", new[] { 2, 6, 7 }.Select(i => string.Join(' ', command[i].Items.Select(item => item.Text).Order(StringComparer.Ordinal)))));
 

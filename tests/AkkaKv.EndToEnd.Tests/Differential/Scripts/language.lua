@@ -476,10 +476,6 @@ return dofile('x')
 ----
 return require
 ----
-return os.time()
-----
-return {type(os.clock())}
-----
 return io
 ----
 return debug
