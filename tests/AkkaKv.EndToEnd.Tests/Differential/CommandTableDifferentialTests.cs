@@ -28,7 +28,7 @@ public sealed class CommandTableDifferentialTests
     private static readonly string[] WithNewerOptions =
     [
         "bgsave", "bitcount", "bitop", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hscan", "script|debug", "set",
-        "shutdown", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zrank", "zrevrank", "zunion", "zunionstore",
+        "shutdown", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zrank", "zrevrank", "zscan", "zunion", "zunionstore",
     ];
 
     [RequiresProgram("redis-server")]
