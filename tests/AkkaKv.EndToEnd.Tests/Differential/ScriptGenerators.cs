@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
@@ -62,6 +63,9 @@ internal static class ScriptGenerators
     {
         private int _replies;
 
+        /// <summary>Redis 8.8 leaves the line feed of such an error in its reply, which is no valid RESP.</summary>
+        private string TwoLines => pool.Peer == Peer.Redis70 ? "'a\\nb'" : "'a b'";
+
         public string Text()
         {
             StringBuilder text = new();
@@ -83,7 +87,7 @@ internal static class ScriptGenerators
             0 => $"if {Condition()} then {Call()} else {Call()} end",
             1 => $"for i = 1, {pool.Random.Next(4)} do {Call()} end",
             2 => $"local t = {{}} for i = {Integer()}, {Integer()} do t[#t + 1] = i if #t > 5 then break end end",
-            3 when pool.Chance(20) => $"if {Condition()} then error({Pick("'x'", "{err='ERR y'}", "'a\\nb'")}) end",
+            3 when pool.Chance(20) => $"if {Condition()} then error({Pick("'x'", "{err='ERR y'}", TwoLines)}) end",
             4 when pool.Chance(20) => $"if {Condition()} then return {Result(1)} end",
             _ => Keep(Call()),
         };
