@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Execution.Eviction;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
@@ -150,6 +151,11 @@ public sealed class CommandContext
     public void SignalModified(Database database, ReadOnlySpan<byte> key)
     {
         Changes++;
+        if (Settings.MaxMemoryPolicy.IgnoresReads)
+        {
+            ModificationClock.Set(this, database, key);
+        }
+
         Engine.KeyChanges.KeyChanged(Session, database, key);
     }
 
@@ -257,7 +263,7 @@ public sealed class CommandContext
     /// <summary>Notes one use of <paramref name="entry"/> that no lookup has counted: when, or how many there were, as the policy of maxmemory wants to know.</summary>
     public void CountUse(Entry entry)
     {
-        if (Session.IsNoTouch)
+        if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IgnoresReads)
         {
             return;
         }
