@@ -55,6 +55,9 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>The connection that runs it; null while a library is loaded.</summary>
     public ClientSession? Caller { get; private set; }
 
+    /// <summary>The database that the script has selected.</summary>
+    public int DatabaseIndex => Session.DatabaseIndex;
+
     /// <summary>The request that runs it; only known when it has become busy.</summary>
     public OwnedArguments? Request => _request;
 
@@ -159,7 +162,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return null;
         }
 
-        return Caller?.Account is not { } user || _engine.Access.Check(user, row, request).IsAllowed;
+        return Caller?.Account is not { } user || _engine.Access.Check(user, row, request, DatabaseIndex).IsAllowed;
     }
 
     /// <inheritdoc/>
