@@ -42,6 +42,9 @@ internal sealed class AwaitedKeys
     /// <summary>Whether keys wait to be served.</summary>
     public bool HasReady => _ready.Count > 0;
 
+    /// <summary>How many keys are awaited.</summary>
+    public int Count => _count;
+
     /// <summary>The session waits for one key more; naming it twice changes nothing.</summary>
     public void Add(ClientSession session, BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {

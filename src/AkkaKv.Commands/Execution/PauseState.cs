@@ -36,5 +36,8 @@ public sealed class PauseState
     /// <summary>The wall clock was set: what is left of a pause stays.</summary>
     internal void ClockWasSet(long byMs) => _untilMs = _untilMs is 0 or long.MaxValue ? _untilMs : _untilMs + byMs;
 
+    /// <summary>How much is left of a pause by CLIENT PAUSE; 0 if there is none.</summary>
+    internal long RemainingMs(long nowMs) => IsByClient(nowMs) ? _untilMs - nowMs : 0;
+
     private bool IsByClient(long nowMs) => _untilMs != 0 && nowMs < _untilMs;
 }
