@@ -2,7 +2,7 @@
 #   docker build -f docker/Dockerfile -t akkakv .
 #   docker run -p 6379:6379 -e AKKAKV_GATEWAY_PASSWORD=secret akkakv
 #   docker run -p 6379:6379 akkakv redis-server --requirepass secret --appendonly yes
-# It stands in for Redis's: the same commands, files and volume, and redis-cli for health checks.
+# It stands in for Redis's and Valkey's: the same commands, files and volume, and redis-cli or valkey-cli for health checks.
 # The base images are arguments, so that it can be built where no registry is reachable; docker/try-topology does so.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
@@ -22,7 +22,7 @@ COPY --from=build /app /app
 COPY hocon /etc/akkakv
 COPY docker/entrypoint /usr/local/bin/akkakv-entrypoint
 COPY docker/program /usr/local/bin/akkakv
-RUN cd /usr/local/bin && ln -s akkakv redis-server && ln -s akkakv redis-sentinel
+RUN cd /usr/local/bin && for name in redis-server redis-sentinel valkey-server valkey-sentinel; do ln -s akkakv $name; done && ln -s "$(command -v redis-cli)" valkey-cli
 # With the set-user-ID bit of Redis's user; docker/program says what for.
 RUN cd /usr/local/bin && cp "$(command -v setpriv)" as-redis && chown 999 as-redis && chmod 4755 as-redis
 # Learned state is the only thing that is ever written; the rest works on a read-only root file system.

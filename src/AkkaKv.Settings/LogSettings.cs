@@ -19,6 +19,9 @@ public enum LogThreshold
 
     /// <summary>What failed.</summary>
     Error,
+
+    /// <summary>Nothing is logged.</summary>
+    Nothing,
 }
 
 /// <summary>The form of log lines.</summary>
@@ -51,7 +54,7 @@ public sealed record LogSettings
         File = reader.Get(Setting.LogFile),
         Syslog = SyslogSettings.Read(reader),
         Level = reader.Choice("akkakv.log.level", ("debug", LogThreshold.Debug), ("verbose", LogThreshold.Verbose), ("info", LogThreshold.Info),
-            ("warning", LogThreshold.Warning), ("error", LogThreshold.Error)),
+            ("warning", LogThreshold.Warning), ("error", LogThreshold.Error), ("nothing", LogThreshold.Nothing)),
         Format = reader.Choice("akkakv.log.format", ("redis", LogFormat.Redis), ("json", LogFormat.Json)),
     };
 }

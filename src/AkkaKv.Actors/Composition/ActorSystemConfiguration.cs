@@ -63,9 +63,14 @@ internal static class ActorSystemConfiguration
 
     private static Config DefaultsOf(NodeSettings settings)
     {
-        // Akka knows no level between the two.
-        var level = settings.Log.Level == LogThreshold.Verbose ? LogThreshold.Debug : settings.Log.Level;
-        return ConfigurationFactory.ParseString($"akka.loglevel = {level.ToString().ToUpperInvariant()}").WithFallback(Defaults);
+        var level = settings.Log.Level switch
+        {
+            // Akka knows no level between DEBUG and INFO.
+            LogThreshold.Verbose => "DEBUG",
+            LogThreshold.Nothing => "OFF",
+            var other => other.ToString().ToUpperInvariant(),
+        };
+        return ConfigurationFactory.ParseString($"akka.loglevel = {level}").WithFallback(Defaults);
     }
 
     private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

@@ -64,7 +64,13 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
     void IDataNodeShell.SetLogLevel(LogThreshold level)
     {
         // The level is the event stream's, so that a line below it is not even formatted.
-        Context.System.EventStream.SetLogLevel(level switch { < LogThreshold.Info => LogLevel.DebugLevel, LogThreshold.Info => LogLevel.InfoLevel, _ => LogLevel.WarningLevel });
+        Context.System.EventStream.SetLogLevel(level switch
+        {
+            < LogThreshold.Info => LogLevel.DebugLevel,
+            LogThreshold.Info => LogLevel.InfoLevel,
+            LogThreshold.Nothing => Logging.LogLevelFor("OFF"),
+            _ => LogLevel.WarningLevel,
+        });
         Context.ActorSelection("/user/log-level").Tell(Context.System.EventStream.LogLevel);
     }
 

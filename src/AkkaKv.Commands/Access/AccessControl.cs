@@ -37,7 +37,11 @@ internal sealed class AccessControl
     /// <exception cref="ArgumentException">The rules have a mistake, which <see cref="AclFile.Check"/> would have told.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {
-        AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword);
+        AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword)
+        {
+            RepliesAsRedis8 = settings.RepliesAsRedis8,
+            DatabaseCount = settings.Databases,
+        };
         if (settings.RequirePass.Length > 0)
         {
             access.SetDefaultPassword(settings.RequirePass);
@@ -54,6 +58,12 @@ internal sealed class AccessControl
 
     /// <summary>The user of connections that have not logged in; it always exists.</summary>
     public AclUser Default { get; }
+
+    /// <summary>Whether rules and refusals are worded as by Redis 8.</summary>
+    public bool RepliesAsRedis8 { get; private init; }
+
+    /// <summary>How many databases the server has.</summary>
+    public int DatabaseCount { get; private init; } = 1;
 
     /// <summary>What was refused.</summary>
     public AclLog Log { get; } = new();
@@ -112,16 +122,15 @@ internal sealed class AccessControl
     /// <summary>The user whose password this is; null if there is none or it may not log in.</summary>
     public AclUser? Authenticate(string name, ReadOnlySpan<byte> password) => Find(name) is { } user && user.Accepts(password) ? user : null;
 
-    /// <summary>Whether a user may run a request, and if not, why.</summary>
-    public AclDenial Check(AclUser user, CommandRow row, in Arguments request)
+    /// <summary>Whether a user may run a request in a database, and if not, why.</summary>
+    public AclDenial Check(AclUser user, CommandRow row, in Arguments request, int database)
     {
         if (user.MayEverything)
         {
             return default;
         }
 
-        AclDenial denial = Check(user.Root, row, request);
-        AclDenial worst = denial.IsAllowed ? denial : Worse(new AclDenial(AclReason.Command, 0), denial);
+        AclDenial worst = Check(user.Root, row, request, database);
         foreach (AclSelector selector in user.Selectors)
         {
             if (worst.IsAllowed)
@@ -129,20 +138,20 @@ internal sealed class AccessControl
                 break;
             }
 
-            denial = Check(selector, row, request);
+            AclDenial denial = Check(selector, row, request, database);
             worst = denial.IsAllowed ? denial : Worse(worst, denial);
         }
 
-        return worst;
+        return worst.IsAllowed ? worst : worst with { Message = MessageOf(worst.Reason, user, row) };
     }
 
     /// <summary>Whether a user may run a command on any key, as SORT must know before it reads keys that its patterns name.</summary>
-    public bool MayReadAllKeys(AclUser user, CommandRow row, in Arguments request)
+    public bool MayReadAllKeys(AclUser user, CommandRow row, in Arguments request, int database)
     {
         foreach (AclSelector selector in user.Selectors.Prepend(user.Root))
         {
             bool allKeys = selector.AllKeys || selector.Keys.Any(keys => (keys.Permissions & KeyPermissions.Read) != 0 && keys.Pattern is [(byte)'*']);
-            if (allKeys && Check(selector, row, request).IsAllowed)
+            if (allKeys && Check(selector, row, request, database).IsAllowed)
             {
                 return true;
             }
@@ -168,8 +177,22 @@ internal sealed class AccessControl
     private static AclDenial Worse(AclDenial left, AclDenial right) =>
         right.Reason > left.Reason || (right.Reason == left.Reason && right.Argument > left.Argument) ? right : left;
 
-    private AclDenial Check(AclSelector selector, CommandRow row, in Arguments request)
+    private string? MessageOf(AclReason reason, AclUser user, CommandRow row) => reason switch
     {
+        AclReason.Database => "No permissions to access database",
+        _ when !RepliesAsRedis8 => null,
+        AclReason.Key => "No permissions to access a key",
+        AclReason.Channel => "No permissions to access a channel",
+        _ => $"User {user.Name} has no permissions to run the '{row.FullName}' command",
+    };
+
+    private AclDenial Check(AclSelector selector, CommandRow row, in Arguments request, int database)
+    {
+        if (selector.Databases is { } databases && DatabaseRules.FindForbidden(databases, row, request, database, DatabaseCount) is >= 0 and var argument)
+        {
+            return new AclDenial(AclReason.Database, argument);
+        }
+
         if (!selector.Commands.IsAll && !row.Has(CommandFlags.NoAuth) && !selector.Commands.Contains(row) && !HasAllowedArgument(selector, row, request))
         {
             return new AclDenial(AclReason.Command, 0);

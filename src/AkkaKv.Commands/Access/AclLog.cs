@@ -6,6 +6,12 @@ internal sealed record AclLogEntry(AclReason Reason, AclOrigin Origin, string Ob
     /// <summary>How often.</summary>
     public long Count { get; set; } = 1;
 
+    /// <summary>Its number; a repetition keeps it.</summary>
+    public long Id { get; set; }
+
+    /// <summary>When it first happened, Unix milliseconds.</summary>
+    public long CreatedAtMs { get; set; }
+
     /// <summary>When it last happened, Unix milliseconds.</summary>
     public long AtMs { get; set; }
 
@@ -20,9 +26,14 @@ internal sealed class AclLog
     private const long SameWithinMs = 60_000;
 
     private readonly List<AclLogEntry> _entries = [];
+    private readonly long[] _totals = new long[Enum.GetValues<AclReason>().Length];
+    private long _nextId;
 
     /// <summary>The entries, the last one first.</summary>
     public IReadOnlyList<AclLogEntry> Entries => _entries;
+
+    /// <summary>How many refusals had this reason since the start. As in Redis, nothing resets it.</summary>
+    public long TotalOf(AclReason reason) => _totals[(int)reason];
 
     public void Clear() => _entries.Clear();
 
@@ -33,6 +44,7 @@ internal sealed class AclLog
     /// <param name="maxLength">acllog-max-len.</param>
     public void Add(AclLogEntry entry, string client, long nowMs, long maxLength)
     {
+        _totals[(int)entry.Reason]++;
         for (int i = 0; i < Math.Min(_entries.Count, ComparedEntries); i++)
         {
             AclLogEntry known = _entries[i];
@@ -44,6 +56,11 @@ internal sealed class AclLog
                 entry = known;
                 break;
             }
+        }
+
+        if (entry.Count == 1)
+        {
+            (entry.Id, entry.CreatedAtMs) = (_nextId++, nowMs);
         }
 
         entry.AtMs = nowMs;

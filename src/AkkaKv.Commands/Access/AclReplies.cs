@@ -28,7 +28,7 @@ internal static class AclReplies
         reply.Array(users.Length);
         foreach (AclUser user in users)
         {
-            reply.Bulk(AclText.Bytes($"user {user.Name} {UserRules.Describe(user)}"));
+            reply.Bulk(AclText.Bytes($"user {user.Name} {UserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
         }
     }
 
@@ -41,8 +41,8 @@ internal static class AclReplies
             return;
         }
 
-        string[] flags = [.. UserRules.Flags(user)];
-        reply.Map(6);
+        string[] flags = [.. UserRules.Flags(user, access.RepliesAsRedis8)];
+        reply.Map(3 + FieldCount(user.Root));
         reply.Bulk("flags"u8);
         reply.Set(flags.Length);
         foreach (string flag in flags)
@@ -57,13 +57,13 @@ internal static class AclReplies
             reply.Bulk(hash);
         }
 
-        WriteSelector(reply, user.Root);
+        WriteSelector(reply, user.Root, FormOf(access));
         reply.Bulk("selectors"u8);
         reply.Array(user.Selectors.Count);
         foreach (AclSelector selector in user.Selectors)
         {
-            reply.Map(3);
-            WriteSelector(reply, selector);
+            reply.Map(FieldCount(selector));
+            WriteSelector(reply, selector, FormOf(access));
         }
     }
 
@@ -122,7 +122,7 @@ internal static class AclReplies
     }
 
     /// <summary>ACL CAT [category].</summary>
-    public static void Categories(CommandTable table, in Arguments request, ReplyWriter reply)
+    public static void Categories(AccessControl access, CommandTable table, in Arguments request, ReplyWriter reply)
     {
         if (request.Count > 3)
         {
@@ -132,10 +132,14 @@ internal static class AclReplies
 
         if (request.Count == 2)
         {
-            reply.Array(AclCategoryNames.All.Count);
-            foreach ((_, string name) in AclCategoryNames.All)
+            reply.Array(AclCategoryNames.All.Count + (access.RepliesAsRedis8 ? 1 : 0));
+            foreach ((AclCategories listed, string name) in AclCategoryNames.All)
             {
                 reply.Bulk(name);
+                if (listed == AclCategories.String && access.RepliesAsRedis8)
+                {
+                    reply.Bulk(AbsentCommands.ArrayCategory);
+                }
             }
 
             return;
@@ -143,7 +147,7 @@ internal static class AclReplies
 
         string asked = AclText.Of(request[2]);
         AclCategories category = AclCategoryNames.All.FirstOrDefault(pair => pair.Name.Equals(asked, StringComparison.OrdinalIgnoreCase)).Category;
-        if (category == AclCategories.None)
+        if (category == AclCategories.None && !AbsentCommands.HasCategory(asked))
         {
             reply.Error($"ERR Unknown category '{asked}'");
             return;
@@ -186,7 +190,7 @@ internal static class AclReplies
     }
 
     /// <summary>ACL DRYRUN user command [argument…]: OK, or why not.</summary>
-    public static void DryRun(AccessControl access, CommandTable table, in Arguments request, ReplyWriter reply)
+    public static void DryRun(AccessControl access, CommandTable table, in Arguments request, int database, ReplyWriter reply)
     {
         string name = AclText.Of(request[2]);
         if (access.Find(name) is not { } user)
@@ -214,18 +218,22 @@ internal static class AclReplies
             return;
         }
 
-        AclDenial denial = access.Check(user, row, tried);
+        AclDenial denial = access.Check(user, row, tried, database);
+        string subject = access.RepliesAsRedis8 ? $"User {name}" : "This user";
         switch (denial.Reason)
         {
             case AclReason.None:
                 reply.Ok();
                 break;
             case AclReason.Command:
-                reply.Bulk($"This user has no permissions to run the '{row.FullName}' command");
+                reply.Bulk(AclText.Bytes($"{subject} has no permissions to run the '{row.FullName}' command"));
+                break;
+            case AclReason.Database:
+                reply.Bulk(AclText.Bytes($"User {name} has no permissions to access database {AclText.Of(tried[denial.Argument])}"));
                 break;
             default:
                 string what = denial.Reason == AclReason.Key ? "key" : "channel";
-                reply.Bulk(AclText.Bytes($"This user has no permissions to access the '{AclText.Of(tried[denial.Argument])}' {what}"));
+                reply.Bulk(AclText.Bytes($"{subject} has no permissions to access the '{AclText.Of(tried[denial.Argument])}' {what}"));
                 break;
         }
     }
@@ -234,13 +242,23 @@ internal static class AclReplies
     public static void RefuseCount(in Arguments request, ReplyWriter reply) =>
         reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
 
-    private static void WriteSelector(ReplyWriter reply, AclSelector selector)
+    private static RuleForm FormOf(AccessControl access) => access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Computed;
+
+    /// <summary>Valkey's field on databases is shown only where they are restricted, because Redis has none.</summary>
+    private static int FieldCount(AclSelector selector) => selector.Databases is null ? 3 : 4;
+
+    private static void WriteSelector(ReplyWriter reply, AclSelector selector, RuleForm form)
     {
         reply.Bulk("commands"u8);
-        reply.Bulk(AclText.Bytes(SelectorDescription.Commands(selector)));
+        reply.Bulk(AclText.Bytes(SelectorDescription.Commands(selector, form)));
         reply.Bulk("keys"u8);
         reply.Bulk(AclText.Bytes(SelectorDescription.Keys(selector)));
         reply.Bulk("channels"u8);
         reply.Bulk(AclText.Bytes(SelectorDescription.Channels(selector)));
+        if (selector.Databases is { } databases)
+        {
+            reply.Bulk("databases"u8);
+            reply.Bulk(databases.Length == 0 ? "" : DatabaseRules.Describe(databases));
+        }
     }
 }

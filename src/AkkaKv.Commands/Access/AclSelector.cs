@@ -9,12 +9,15 @@ internal sealed class AclSelector
     {
         Table = table;
         Commands = new AllowedCommands(table);
+        Given = new GivenRules();
     }
 
     private AclSelector(AclSelector other)
     {
         Table = other.Table;
         Commands = other.Commands.Clone();
+        Given = other.Given.Clone();
+        Databases = other.Databases;
         AllKeys = other.AllKeys;
         Keys = [.. other.Keys];
         AllChannels = other.AllChannels;
@@ -24,6 +27,12 @@ internal sealed class AclSelector
     public CommandTable Table { get; }
 
     public AllowedCommands Commands { get; }
+
+    /// <summary>The rules that made <see cref="Commands"/>.</summary>
+    public GivenRules Given { get; }
+
+    /// <summary>The allowed databases, sorted; null: all. The array is replaced, never changed.</summary>
+    public int[]? Databases { get; set; }
 
     /// <summary>Whether all keys may be read and changed; there are no patterns then.</summary>
     public bool AllKeys { get; set; }
@@ -38,7 +47,7 @@ internal sealed class AclSelector
     public List<byte[]> Channels { get; } = [];
 
     /// <summary>Whether it forbids nothing.</summary>
-    public bool AllowsEverything => Commands.IsAll && AllKeys && AllChannels;
+    public bool AllowsEverything => Commands.IsAll && AllKeys && AllChannels && Databases is null;
 
     public AclSelector Clone() => new(this);
 }

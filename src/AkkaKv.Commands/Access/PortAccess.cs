@@ -31,6 +31,9 @@ public sealed class PortAccess
         _access = AccessControl.Of(_settings, table);
     }
 
+    /// <summary>The version that HELLO reports after a login. The replies of ACL keep the forms of 7.0 at such a port.</summary>
+    public RedisVersion RedisVersion { get; init; }
+
     /// <summary>Whether the default user may log in with any password, so that AUTH with nothing but one is a mistake.</summary>
     public bool NeedsNoPassword => _access.Default.NeedsNoPassword;
 
@@ -68,13 +71,13 @@ public sealed class PortAccess
             return null;
         }
 
-        AclDenial denial = _access.Check(login.User, row, request);
+        AclDenial denial = _access.Check(login.User, row, request, database: 0);
         if (denial.IsAllowed)
         {
             return null;
         }
 
-        string subject = denial.Reason == AclReason.Command ? row.FullName : AclText.Of(request[denial.Argument]);
+        string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
         Note(new AclLogEntry(denial.Reason, AclOrigin.TopLevel, subject, login.User.Name), client, nowMs);
         return denial.Error(row);
     }
@@ -109,16 +112,16 @@ public sealed class PortAccess
                 AclReplies.DeleteUsers(_access, request, reply);
                 break;
             case "cat":
-                AclReplies.Categories(_table, request, reply);
+                AclReplies.Categories(_access, _table, request, reply);
                 break;
             case "genpass":
                 AclReplies.NewPassword(request, reply, bytes => _random.Fill(bytes));
                 break;
             case "dryrun":
-                AclReplies.DryRun(_access, _table, request, reply);
+                AclReplies.DryRun(_access, _table, request, database: 0, reply);
                 break;
             case "log":
-                AclLogCommand.Run(_access.Log, request, nowMs, reply);
+                AclLogCommand.Run(_access, request, nowMs, reply);
                 break;
             case "load" or "save":
                 reply.Error(AclFileCommands.NoFile);

@@ -4,7 +4,7 @@ using AkkaKv.Commands.Table;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>
-/// A selector as rules that give the same selector again. Those of the commands are found as Redis 7.0 does: from all or none on, the categories that fit best one after the
+/// A selector as rules that give the same selector again. Where those of the commands are computed, they are found as Redis 7.0 does: from all or none on, the categories that fit best one after the
 /// other, then what is still wrong command by command.
 /// </summary>
 internal static class SelectorDescription
@@ -12,11 +12,12 @@ internal static class SelectorDescription
     private static readonly Version FirstLater = new(7, 1);
 
     /// <summary>All rules.</summary>
-    public static string Of(AclSelector selector)
+    public static string Of(AclSelector selector, RuleForm form)
     {
         string keys = selector.AllKeys ? "~*" : Keys(selector);
         string channels = selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel).Prepend("resetchannels"));
-        return (keys.Length == 0 ? "" : keys + " ") + channels + " " + Commands(selector);
+        string databases = selector.Databases is { } allowed ? DatabaseRules.Describe(allowed) + " " : "";
+        return (keys.Length == 0 ? "" : keys + " ") + channels + " " + databases + Commands(selector, form);
     }
 
     /// <summary>The key patterns.</summary>
@@ -25,9 +26,24 @@ internal static class SelectorDescription
     /// <summary>The channel patterns.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>The commands.</summary>
-    public static string Commands(AclSelector selector)
+    /// <summary>The commands. Rules on absent commands cannot be computed, and their place among the others matters to a server that has them.</summary>
+    public static string Commands(AclSelector selector, RuleForm form)
     {
+        if (form != RuleForm.Given && !selector.Given.NameAbsentCommands)
+        {
+            string computed = Compute(selector, out bool namesLater);
+            if (form == RuleForm.Computed || !namesLater)
+            {
+                return computed;
+            }
+        }
+
+        return string.Join(' ', selector.Given.All.Prepend(selector.Commands.IncludesFuture ? "+@all" : "-@all"));
+    }
+
+    private static string Compute(AclSelector selector, out bool namesLater)
+    {
+        namesLater = false;
         AllowedCommands wanted = selector.Commands;
         bool additive = !wanted.IncludesFuture;
         char sign = additive ? '+' : '-';
@@ -51,6 +67,7 @@ internal static class SelectorDescription
             {
                 rules.Append(' ').Append(isAllowed ? '+' : '-').Append(row.FullName);
                 reached.Set(row, isAllowed);
+                namesLater |= IsLater(row);
             }
 
             foreach (string argument in isAllowed ? [] : wanted.FirstArguments(row))

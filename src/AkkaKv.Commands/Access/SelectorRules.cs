@@ -2,7 +2,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The rules of a selector: commands, categories, keys and channels. Each returns null, or the reason in Redis's words why it is none.</summary>
+/// <summary>The rules of a selector: commands, categories, keys, channels and databases. Each returns null, or the reason in Redis's words why it is none.</summary>
 internal static class SelectorRules
 {
     public const string Syntax = "Syntax error";
@@ -33,19 +33,27 @@ internal static class SelectorRules
                 return null;
             case "allcommands" or "+@all":
                 selector.Commands.SetAll(true);
+                selector.Given.Clear();
                 return null;
             case "nocommands" or "-@all":
                 selector.Commands.SetAll(false);
+                selector.Given.Clear();
                 return null;
+            case "alldbs":
+                selector.Databases = null;
+                return null;
+            case "resetdbs":
+                selector.Databases = [];
+                return null;
+            case var lowered when lowered.StartsWith(DatabaseRules.Prefix, StringComparison.Ordinal):
+                return DatabaseRules.Set(selector, lowered[DatabaseRules.Prefix.Length..]);
         }
 
         return rule[0] switch
         {
             '~' or '%' => AddKeys(selector, rule),
             '&' => AddChannels(selector, rule[1..]),
-            '+' or '-' when rule.Length > 1 && rule[1] == '@' => SetCategory(selector, rule[2..], rule[0] == '+'),
-            '+' => AddCommand(selector, rule[1..]),
-            '-' => RemoveCommand(selector, rule[1..]),
+            '+' or '-' => SetCommands(selector, rule),
             _ => Syntax,
         };
     }
@@ -133,6 +141,21 @@ internal static class SelectorRules
             selector.Channels.Add(bytes);
         }
 
+        return null;
+    }
+
+    private static string? SetCommands(AclSelector selector, string rule)
+    {
+        bool isCategory = rule is [_, '@', ..];
+        string name = rule[(isCategory ? 2 : 1)..];
+        string? error = isCategory ? SetCategory(selector, name, rule[0] == '+') : rule[0] == '+' ? AddCommand(selector, name) : RemoveCommand(selector, name);
+        bool isAbsent = error == Unknown && (isCategory ? AbsentCommands.HasCategory(name) : AbsentCommands.Has(name));
+        if (error is not null && !isAbsent)
+        {
+            return error;
+        }
+
+        selector.Given.Add(rule, isAbsent);
         return null;
     }
 

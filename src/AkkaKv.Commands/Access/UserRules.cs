@@ -34,15 +34,15 @@ internal static class UserRules
     }
 
     /// <summary>A user as rules that give the same user again; passwords as hashes.</summary>
-    public static string Describe(AclUser user)
+    public static string Describe(AclUser user, RuleForm form = RuleForm.Computed, bool asRedis8 = false)
     {
-        IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector)})");
+        IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector, form)})");
         return string.Join(
-            ' ', Flags(user).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root)).Concat(selectors));
+            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root, form)).Concat(selectors));
     }
 
-    /// <summary>The flags as rules.</summary>
-    public static IEnumerable<string> Flags(AclUser user)
+    /// <summary>The flags as rules. In Redis 8 every user has one on payloads.</summary>
+    public static IEnumerable<string> Flags(AclUser user, bool asRedis8)
     {
         yield return user.IsEnabled ? "on" : "off";
         if (user.NeedsNoPassword)
@@ -50,7 +50,7 @@ internal static class UserRules
             yield return "nopass";
         }
 
-        if (user.SanitizesPayload is { } sanitizes)
+        if ((user.SanitizesPayload ?? (asRedis8 ? true : null)) is { } sanitizes)
         {
             yield return sanitizes ? "sanitize-payload" : "skip-sanitize-payload";
         }
@@ -79,7 +79,7 @@ internal static class UserRules
                 user.Selectors.Clear();
                 return null;
             case "reset":
-                foreach (string each in (string[])["resetpass", "resetkeys", "resetchannels", "off", "sanitize-payload", "clearselectors", "-@all"])
+                foreach (string each in (string[])["resetpass", "resetkeys", "resetchannels", "alldbs", "off", "sanitize-payload", "clearselectors", "-@all"])
                 {
                     Apply(user, each);
                 }

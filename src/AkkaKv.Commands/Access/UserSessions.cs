@@ -41,10 +41,10 @@ internal static class UserSessions
             return default;
         }
 
-        AclDenial denial = engine.Access.Check(user, row, request);
+        AclDenial denial = engine.Access.Check(user, row, request, origin == AclOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
         if (!denial.IsAllowed)
         {
-            string subject = denial.Reason == AclReason.Command ? row.FullName : AclText.Of(request[denial.Argument]);
+            string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
             engine.Note(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
         }
 
@@ -54,7 +54,7 @@ internal static class UserSessions
     /// <summary>Whether the user of the running command may read whatever key its patterns name, which the check before it cannot know (SORT's BY and GET).</summary>
     public static bool MayReadAllKeys(this CommandContext context) =>
         context.Session.Account is null or { MayEverything: true } || context.IsFromMaster
-        || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args);
+        || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
 
     /// <summary>A user was removed: its connections end, the one that did it after its reply.</summary>
     public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession current)
@@ -129,6 +129,10 @@ internal static class UserSessions
 
         return null;
     }
+
+    /// <summary>The database in which the connection's next command runs: a queued one follows the last queued SELECT. EXEC checks each command again.</summary>
+    private static int NextDatabase(CommandEngine engine, ClientSession session) =>
+        session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database) ? database : session.DatabaseIndex;
 
     private static bool MayHear(AclUser user, Subscriptions subscriptions) =>
         subscriptions.Channels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))

@@ -18,7 +18,7 @@ public sealed record KeyUse(EvictionPolicy Policy, int DecayMinutes, long NowMs)
     /// <inheritdoc/>
     public RdbKeyFacts FactsOf(uint accessClock, long expireAtMs) => Policy.Order switch
     {
-        EvictionOrder.LeastRecentlyUsed => new RdbKeyFacts(expireAtMs, IdleSeconds(accessClock), RdbKeyFacts.None),
+        EvictionOrder.LeastRecentlyUsed or EvictionOrder.LeastRecentlyModified => new RdbKeyFacts(expireAtMs, IdleSeconds(accessClock), RdbKeyFacts.None),
         EvictionOrder.LeastFrequentlyUsed => new RdbKeyFacts(expireAtMs, RdbKeyFacts.None, UseCounter.At(accessClock, NowMs, DecayMinutes)),
         _ => new RdbKeyFacts(expireAtMs, RdbKeyFacts.None, RdbKeyFacts.None),
     };

@@ -138,8 +138,8 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 
-    /// <summary>By its rules as they are now: passwords are in them as hashes only.</summary>
-    private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user))], AclText.Bytes);
+    /// <summary>By its rules as they are now: passwords are in them as hashes only. Computed rules could name commands that an older release does not know.</summary>
+    private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, RuleForm.Given))], AclText.Bytes);
 
     private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];
 

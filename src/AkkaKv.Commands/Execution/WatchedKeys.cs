@@ -51,6 +51,9 @@ public sealed class WatchedKeys
     /// <summary>Whether anybody watches anything.</summary>
     public bool Any => _count > 0;
 
+    /// <summary>How many different keys are watched.</summary>
+    internal int KeyCount => _byDatabase.Sum(keys => keys.Count);
+
     internal void Watch(ClientSession session, Database database, ReadOnlySpan<byte> key, long nowMs)
     {
         foreach (WatchedKey watched in session.Watched.Keys)

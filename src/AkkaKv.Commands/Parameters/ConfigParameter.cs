@@ -9,7 +9,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>The name in CONFIG and in a redis.conf.</summary>
     public string Name => name;
 
-    /// <summary>An older name that is shown and understood too.</summary>
+    /// <summary>An older name, or that of another server, that is shown and understood too.</summary>
     public string? Alias => alias;
 
     /// <summary>Its path in reference.conf; null if it has none and is set in <c>akkakv.parameters</c> by its name.</summary>
@@ -69,20 +69,20 @@ public sealed class Setting<T> : ConfigParameter
     public override string? Check(string text)
     {
         T value = Default;
-        return _type.Parse(text, ref value);
+        return Parse(text, ref value, asRedis8: false);
     }
 
     /// <inheritdoc/>
     public override string? Change(ServerSettings settings, string text)
     {
+        T value = settings.Get(this);
         if (Is(SettingTraits.OneValue))
         {
             string only = _type.Show(Default);
-            return text.Equals(only, StringComparison.OrdinalIgnoreCase) ? null : Check(text) ?? $"it is always '{only}' here";
+            return text.Equals(only, StringComparison.OrdinalIgnoreCase) ? null : Parse(text, ref value, settings.RepliesAsRedis8) ?? $"it is always '{only}' here";
         }
 
-        T value = settings.Get(this);
-        string? wrong = _type.Parse(text, ref value);
+        string? wrong = Parse(text, ref value, settings.RepliesAsRedis8);
         if (wrong is null)
         {
             settings.Set(this, value);
@@ -101,5 +101,11 @@ public sealed class Setting<T> : ConfigParameter
     {
         T value = settings.Get(this);
         return () => settings.Set(this, value);
+    }
+
+    private string? Parse(string text, ref T value, bool asRedis8)
+    {
+        string? wrong = _type.Parse(text, ref value);
+        return wrong is null || asRedis8 ? wrong : _type.RefusalOfRedis70 ?? wrong;
     }
 }

@@ -9,6 +9,9 @@ public enum EvictionOrder
     /// <summary>The one that was not used for the longest time.</summary>
     LeastRecentlyUsed,
 
+    /// <summary>The one that was not changed for the longest time.</summary>
+    LeastRecentlyModified,
+
     /// <summary>The one that is used least.</summary>
     LeastFrequentlyUsed,
 
@@ -35,14 +38,19 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyE
         new("volatile-lfu", EvictionOrder.LeastFrequentlyUsed, true),
         new("volatile-random", EvictionOrder.Random, true),
         new("volatile-ttl", EvictionOrder.EarliestExpiry, true),
+        new("volatile-lrm", EvictionOrder.LeastRecentlyModified, true),
         new("allkeys-lru", EvictionOrder.LeastRecentlyUsed, false),
         new("allkeys-lfu", EvictionOrder.LeastFrequentlyUsed, false),
         new("allkeys-random", EvictionOrder.Random, false),
+        new("allkeys-lrm", EvictionOrder.LeastRecentlyModified, false),
         NoEviction,
     ];
 
     /// <summary>Whether entries count how often they are used, instead of remembering when.</summary>
     public bool CountsUses => Order == EvictionOrder.LeastFrequentlyUsed;
+
+    /// <summary>Whether entries remember when they were changed, instead of when they were used.</summary>
+    public bool IgnoresReads => Order == EvictionOrder.LeastRecentlyModified;
 
     /// <summary>The policy of that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>

@@ -46,11 +46,18 @@ internal static class ParametersWithoutEffect
         Row("cluster-migration-barrier", Whole(0), 1),
         Row("cluster-replica-validity-factor", Whole(0), 10, alias: "cluster-slave-validity-factor"),
 
+        // Aids for Redis's own tests.
+        Row("key-load-delay", Whole(int.MinValue), 0, Hidden),
+        Row("loading-process-events-interval-bytes", Number(1024, int.MaxValue), 2 << 20, Hidden),
+        Row("rdb-key-save-delay", Whole(int.MinValue), 0, Hidden),
+        Row("use-exit-on-panic", YesNo, false, Hidden),
+        Row("watchdog-period", Whole(0), 0, Hidden),
+
         // What Redis lets change and is always so here.
         Row("aof-disable-auto-gc", YesNo, false, OneValue),
         Row("oom-score-adj", Word("no", "yes", "relative", "absolute"), "no", OneValue),
         Row("oom-score-adj-values", CheckedText(CheckScores), "0 200 800", OneValue | SeveralWords),
-        Row("repl-diskless-load", Word("disabled", "on-empty-db", "swapdb"), "swapdb", OneValue),
+        Row("repl-diskless-load", DisklessLoad(), "swapdb", OneValue),
         Row("replica-ignore-disk-write-errors", YesNo, true, OneValue),
         Row("tls-cluster", YesNo, false, OneValue),
         Row("tls-dh-params-file", AnyText, "", OneValue),
@@ -60,9 +67,9 @@ internal static class ParametersWithoutEffect
 
         // What Redis only reads at its start.
         Row("always-show-logo", YesNo, false, Fixed),
-        Row("aof_rewrite_cpulist", AnyText, "", Fixed),
-        Row("bgsave_cpulist", AnyText, "", Fixed),
-        Row("bio_cpulist", AnyText, "", Fixed),
+        Row("aof_rewrite_cpulist", AnyText, "", Fixed, alias: "aof-rewrite-cpulist"),
+        Row("bgsave_cpulist", AnyText, "", Fixed, alias: "bgsave-cpulist"),
+        Row("bio_cpulist", AnyText, "", Fixed, alias: "bio-cpulist"),
         Row("cluster-config-file", AnyText, "nodes.conf", Fixed | EmptyIsValue),
         Row("cluster-port", PortNumber, 0, Fixed),
         Row("daemonize", YesNo, false, Fixed),
@@ -71,14 +78,25 @@ internal static class ParametersWithoutEffect
         Row("io-threads", Whole(1, 128), 1, Fixed),
         Row("io-threads-do-reads", YesNo, false, Fixed),
         Row("pidfile", AnyText, "", Fixed),
-        Row("server_cpulist", AnyText, "", Fixed),
+        Row("server_cpulist", AnyText, "", Fixed, alias: "server-cpulist"),
         Row("set-proc-title", YesNo, false, Fixed),
         Row("socket-mark-id", Number(0, uint.MaxValue), 0, Fixed),
         Row("supervised", Word("upstart", "systemd", "auto", "no"), "no", Fixed),
     ];
 
-    private static Setting<T> Row<T>(string name, SettingType<T> type, T value, SettingTraits traits = None, string? alias = null)
+    public static Setting<T> Row<T>(string name, SettingType<T> type, T value, SettingTraits traits = None, string? alias = null)
         where T : notnull => new(name, type, () => value, null, traits | NoEffect, alias);
+
+    /// <summary>Valkey's <c>flush-before-load</c> is Redis's <c>flushdb</c>.</summary>
+    private static SettingType<string> DisklessLoad()
+    {
+        SettingType<string> words = Word("disabled", "on-empty-db", "swapdb", "flushdb");
+        return words with
+        {
+            Parse = (text, ref value) => words.Parse(text.Equals("flush-before-load", StringComparison.OrdinalIgnoreCase) ? "flushdb" : text, ref value),
+            RefusalOfRedis70 = NotOneOf("disabled", "on-empty-db", "swapdb"),
+        };
+    }
 
     private static string? CheckScores(string text)
     {

@@ -64,6 +64,7 @@ public static class Setting
     public static readonly Setting<string> TlsCiphers = Row("tls-ciphers", AnyText, "", "akkakv.tls.ciphers");
     public static readonly Setting<string> TlsCipherSuites = Row("tls-ciphersuites", AnyText, "", "akkakv.tls.ciphersuites");
     public static readonly Setting<bool> TlsSessionCaching = Row("tls-session-caching", YesNo, true, "akkakv.tls.session-caching");
+    public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Whole(0), 0);
 
     // Data.
     public static readonly Setting<int> Databases =
@@ -72,7 +73,7 @@ public static class Setting
     public static readonly Setting<ClientMemoryLimit> MaxMemoryClients =
         Row("maxmemory-clients", ClientMemory, s => s.MaxMemoryClients, (s, v) => s.MaxMemoryClients = v, "akkakv.keyspace.max-client-memory");
     public static readonly Setting<EvictionPolicy> MaxMemoryPolicy =
-        Row("maxmemory-policy", OneOf([.. EvictionPolicy.All.Select(policy => (policy.Name, policy))]), s => s.MaxMemoryPolicy, (s, v) => s.MaxMemoryPolicy = v, "akkakv.keyspace.eviction.policy");
+        Row("maxmemory-policy", EvictionPolicies, s => s.MaxMemoryPolicy, (s, v) => s.MaxMemoryPolicy = v, "akkakv.keyspace.eviction.policy");
     public static readonly Setting<int> MaxMemorySamples = Row("maxmemory-samples", Whole(1), s => s.MaxMemorySamples, (s, v) => s.MaxMemorySamples = v, "akkakv.keyspace.eviction.samples");
     public static readonly Setting<int> MaxMemoryEvictionTenacity =
         Row("maxmemory-eviction-tenacity", Whole(0, 100), s => s.MaxMemoryEvictionTenacity, (s, v) => s.MaxMemoryEvictionTenacity = v, "akkakv.keyspace.eviction.tenacity");
@@ -178,8 +179,8 @@ public static class Setting
     public static readonly Setting<TimeSpan> MinReplicasMaxLag =
         Row("min-replicas-max-lag", Seconds(0), s => TimeSpan.FromSeconds(s.MinReplicasMaxLagSeconds), (s, v) => s.MinReplicasMaxLagSeconds = (int)v.TotalSeconds, "akkakv.replication.min-replicas-max-lag", alias: "min-slaves-max-lag");
     public static readonly Setting<string> SourceAddress = Row("bind-source-addr", AnyText, "", "akkakv.replication.source-address", OfOneNode);
-    public static readonly Setting<string> MasterPassword = Row("masterauth", AnyText, "", "akkakv.replication.master-password", Password);
-    public static readonly Setting<string> MasterUser = Row("masteruser", AnyText, "", "akkakv.replication.master-user", Password);
+    public static readonly Setting<string> MasterPassword = Row("masterauth", AnyText, "", "akkakv.replication.master-password", Password, alias: "primaryauth");
+    public static readonly Setting<string> MasterUser = Row("masteruser", AnyText, "", "akkakv.replication.master-user", Password, alias: "primaryuser");
     public static readonly Setting<TimeSpan> ReplTimeout = Row("repl-timeout", Seconds(1, shortestMs: 200), TimeSpan.FromSeconds(60), "akkakv.replication.timeout");
     public static readonly Setting<TimeSpan> ReplPingPeriod =
         Row("repl-ping-replica-period", Seconds(1, shortestMs: 100), TimeSpan.FromSeconds(10), "akkakv.replication.ping-period", alias: "repl-ping-slave-period");
@@ -215,6 +216,8 @@ public static class Setting
     public static readonly Setting<bool> LatencyTracking = Row("latency-tracking", YesNo, s => s.LatencyTracking, (s, v) => s.LatencyTracking = v);
     public static readonly Setting<double[]> LatencyPercentiles =
         Row("latency-tracking-info-percentiles", Percentiles, s => s.LatencyPercentiles, (s, v) => s.LatencyPercentiles = v, traits: SeveralWords | AlwaysWritten);
+    public static readonly Setting<string> AvailabilityZone =
+        Row("availability-zone", CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null), "", traits: OfOneNode);
     public static readonly Setting<bool> ClusterEnabled = Row("cluster-enabled", YesNo, false, traits: Fixed);
     public static readonly Setting<int> Hz = Row("hz", Whole(0), s => s.Hz, (s, v) => s.Hz = v, "akkakv.keyspace.hz");
 

@@ -17,6 +17,9 @@ public abstract record SettingType
 
     /// <summary>Whether a redis.conf has it with a unit such as mb.</summary>
     public bool IsSize { get; init; }
+
+    /// <summary>The reason for refusing a value at <c>redis-version</c> 7.0, if later versions list more choices in it.</summary>
+    public string? RefusalOfRedis70 { get; init; }
 }
 
 /// <summary>A <see cref="SettingType"/> with its conversions.</summary>

@@ -51,7 +51,11 @@ internal static class SettingTypes
         new((text, ref value) => ClientMemoryLimit.Parse(text, out value), limit => limit.ToString(), (source, path) => source.ClientMemory(path)) { IsSize = true };
 
     public static readonly SettingType<KeyspaceEvents> EventLetters =
-        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", KeyspaceEventLetters.Format) { IsQuoted = true };
+        new((text, ref value) => KeyspaceEventLetters.TryParse(text, out value) ? null : "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.", KeyspaceEventLetters.Format)
+        {
+            IsQuoted = true,
+            RefusalOfRedis70 = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.",
+        };
 
     public static readonly SettingType<double[]> Percentiles =
         new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
@@ -62,7 +66,17 @@ internal static class SettingTypes
 
     public static readonly SettingType<string> NodeList = AnyText with { Read = null, ToHocon = text => text.Replace(' ', ','), IsQuoted = false };
 
-    public static readonly SettingType<string> LogLevels = Word("debug", "verbose", "notice", "warning") with { Read = null, ToHocon = text => text == "notice" ? "info" : text };
+    public static readonly SettingType<string> LogLevels = Word("debug", "verbose", "notice", "warning", "nothing") with
+    {
+        Read = null,
+        ToHocon = text => text == "notice" ? "info" : text,
+        RefusalOfRedis70 = NotOneOf("debug", "verbose", "notice", "warning"),
+    };
+
+    public static readonly SettingType<EvictionPolicy> EvictionPolicies = OneOf([.. EvictionPolicy.All.Select(policy => (policy.Name, policy))]) with
+    {
+        RefusalOfRedis70 = NotOneOf(EvictionPolicy.All.Where(policy => !policy.IgnoresReads).Select(policy => policy.Name)),
+    };
 
     public static readonly SettingType<string> ClientAuth =
         Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
@@ -90,10 +104,13 @@ internal static class SettingTypes
         (text, ref value) =>
         {
             (string? word, value) = Array.Find(choices, choice => choice.Word.Equals(text, StringComparison.OrdinalIgnoreCase));
-            return word is null ? "argument(s) must be one of the following: " + string.Join(", ", choices.Select(choice => choice.Word)) : null;
+            return word is null ? NotOneOf(choices.Select(choice => choice.Word)) : null;
         },
         value => Array.Find(choices, choice => EqualityComparer<T>.Default.Equals(choice.Value, value)).Word,
         (source, path) => source.Choice(path, choices));
+
+    /// <summary>What Redis says against a word that is none of these.</summary>
+    public static string NotOneOf(params IEnumerable<string> words) => "argument(s) must be one of the following: " + string.Join(", ", words);
 
     public static SettingType<int> Whole(int min, int max = int.MaxValue) => Counted(min, max, number => (int)number, value => value);
 

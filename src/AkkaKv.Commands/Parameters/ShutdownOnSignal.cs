@@ -9,25 +9,32 @@ public static class ShutdownOnSignal
 
     internal static readonly SettingType<string> Type = new(Parse, text => text);
 
-    /// <summary>In the order in which CONFIG GET shows them.</summary>
-    private static readonly string[] Words = [Default, "save", "nosave", "now", "force"];
+    private static readonly string[] WordsOfRedis = [Default, "save", "nosave", "now", "force"];
+
+    /// <summary>With Valkey's two, in the order in which CONFIG GET shows them. <c>failover</c> changes nothing: a master in a cluster always hands over first.</summary>
+    private static readonly string[] Words = [.. WordsOfRedis, "safe", "failover"];
 
     /// <summary>What the signal means now.</summary>
     /// <param name="settings">The server's.</param>
     /// <param name="isInterrupt">SIGINT; else SIGTERM.</param>
     public static ShutdownOptions Of(ServerSettings settings, bool isInterrupt)
     {
-        string[] words = settings.Get(isInterrupt ? Setting.ShutdownOnSigint : Setting.ShutdownOnSigterm).Split(' ');
+        string[] words = WordsFor(settings, isInterrupt);
         bool? save = words.Contains("save") ? true : words.Contains("nosave") ? false : null;
         return new ShutdownOptions(save, words.Contains("now"), words.Contains("force"), Abort: false);
     }
+
+    /// <summary>Whether the signal must not stop a master that still has slots (<c>safe</c>). The arguments are those of <see cref="Of"/>.</summary>
+    public static bool IsSafe(ServerSettings settings, bool isInterrupt) => WordsFor(settings, isInterrupt).Contains("safe");
+
+    private static string[] WordsFor(ServerSettings settings, bool isInterrupt) => settings.Get(isInterrupt ? Setting.ShutdownOnSigint : Setting.ShutdownOnSigterm).Split(' ');
 
     private static string? Parse(string text, ref string value)
     {
         string[] words = text.ToLowerInvariant().Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0 || words.Except(Words).Any())
         {
-            return "argument(s) must be one of the following: " + string.Join(", ", Words);
+            return SettingTypes.NotOneOf(WordsOfRedis);
         }
 
         if (words.Contains("save") && words.Contains("nosave"))

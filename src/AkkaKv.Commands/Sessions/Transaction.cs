@@ -23,6 +23,9 @@ public sealed class Transaction
     /// <summary>The memory of the queued requests in bytes.</summary>
     public long QueuedBytes { get; private set; }
 
+    /// <summary>The last SELECT in the queue; null if there is none.</summary>
+    internal QueuedCommand? LastSelect { get; private set; }
+
     /// <summary>Queues a command.</summary>
     /// <param name="row">Its row.</param>
     /// <param name="flags">What this request may do: a script may say so itself, and then EXEC is judged by that, as in Redis.</param>
@@ -31,6 +34,7 @@ public sealed class Transaction
     {
         var copy = new OwnedArguments(request);
         _commands.Add(new QueuedCommand(row, copy));
+        LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
         AnyFlags |= flags;
         CommonFlags &= flags;

@@ -9,6 +9,7 @@ public sealed class ServerStatistics
     private readonly LatencyHistogram?[] _histograms;
     private readonly Dictionary<string, long> _errors = [];
     private TimeSpan _pausesSeen;
+    private long _queryLimitDisconnections;
 
     internal ServerStatistics(int commandCount)
     {
@@ -48,6 +49,12 @@ public sealed class ServerStatistics
 
     /// <summary>Clients disconnected because all clients together took too much memory.</summary>
     public long EvictedClients { get; internal set; }
+
+    /// <summary>Clients disconnected because of <c>client-query-buffer-limit</c>.</summary>
+    public long QueryLimitDisconnections => Volatile.Read(ref _queryLimitDisconnections);
+
+    /// <summary>Clients other than replicas that were disconnected because of <c>client-output-buffer-limit</c>.</summary>
+    public long OutputLimitDisconnections { get; set; }
 
     /// <summary>What others had counted when the statistics were set back last.</summary>
     internal OutsideCounters OutsideAtReset { get; private set; }
@@ -98,6 +105,9 @@ public sealed class ServerStatistics
 
     /// <summary>The run times of one command (<c>latency-tracking</c>); null if it has not run.</summary>
     public LatencyHistogram? HistogramOf(CommandRow row) => _histograms[row.Id];
+
+    /// <summary>Counts one of <see cref="QueryLimitDisconnections"/>. Any thread may call it.</summary>
+    public void RecordQueryLimitDisconnection() => Interlocked.Increment(ref _queryLimitDisconnections);
 
     internal void RecordLatency(CommandRow row, long nanoseconds) => (_histograms[row.Id] ??= new LatencyHistogram()).Record(nanoseconds);
 
@@ -171,6 +181,8 @@ public sealed class ServerStatistics
         ExpiryCycleNanoseconds = 0;
         EvictedKeys = 0;
         EvictedClients = 0;
+        Volatile.Write(ref _queryLimitDisconnections, 0);
+        OutputLimitDisconnections = 0;
         ErrorReplies = 0;
         UnexpectedErrorReplies = 0;
         LongestCollectionPause = TimeSpan.Zero;

@@ -19,6 +19,8 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     /// <summary>Whether the data were saved for the last time, so that they must not change any more.</summary>
     public bool IsStopped { get; private set; }
 
+    private bool IsMasterOfSlots => !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
+
     /// <summary>SHUTDOWN. Returns an error's text, or null if the node ends; <see cref="Prepare"/> then follows.</summary>
     public string? Shutdown(ShutdownOptions options)
     {
@@ -69,6 +71,9 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     {
         var signal = request.IsForGood ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);
         var isForGood = signal is not { Force: false };
+
+        if (!isForGood && !IsStopped && ShutdownOnSignal.IsSafe(engine.Settings, request.IsInterrupt) && IsMasterOfSlots)
+            return "its shutdown is configured as 'safe' and no other node has taken over its slots";
 
         // A second request means that the operator does not want to wait.
         if (signal is { Now: true } || (request.IsForGood && _replicasDeadline is not null))

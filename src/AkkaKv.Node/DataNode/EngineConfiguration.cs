@@ -27,6 +27,7 @@ public static class EngineConfiguration
             LogThreshold.Debug => "debug",
             LogThreshold.Verbose => "verbose",
             LogThreshold.Info => "notice",
+            LogThreshold.Nothing => "nothing",
             _ => "warning",
         });
         foreach (var (name, value) in settings.Parameters.Concat(settings.Shown))

@@ -11,8 +11,13 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class SettingChanges(
     DataNodeContext context, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
 {
+    /// <summary>Timers do not take the longest interval that can be set, and an early reload does no harm.</summary>
+    private const int ReloadMaxSeconds = 86_400;
+
     private readonly SettingEffects _effects = new(turn.Engine.Settings);
+    private readonly HashSet<ConfigParameter> _namedInLog = [];
     private ConfigurationRewrite? _rewrite;
+    private long _reloadGeneration;
 
     private ServerSettings InForce => turn.Engine.Settings;
 
@@ -31,6 +36,8 @@ internal sealed class SettingChanges(
     /// <summary>CONFIG SET has changed a parameter. Returns why that cannot be, or null.</summary>
     public string? Change(ConfigParameter setting)
     {
+        if (setting.Is(SettingTraits.NoEffect) && _namedInLog.Add(setting))
+            context.Log.Info("CONFIG SET {0} is accepted, but the parameter has no effect here", setting.Name);
         tls.Touch(setting);
         return _effects.Apply(setting);
     }
@@ -48,8 +55,14 @@ internal sealed class SettingChanges(
     {
         _effects.OnOrRefuse(Setting.MaxClients, _ => OpenFileLimit.Refuse(context.Machine.Process, InForce.MaxClients));
         _effects.On(Setting.Hz, _ => StartCron());
-        _effects.On(Setting.LogLevel, level =>
-            context.Shell.SetLogLevel(level switch { "debug" or "verbose" => LogThreshold.Debug, "notice" => LogThreshold.Info, _ => LogThreshold.Warning }));
+        _effects.On(Setting.LogLevel, level => context.Shell.SetLogLevel(level switch
+        {
+            "debug" or "verbose" => LogThreshold.Debug,
+            "notice" => LogThreshold.Info,
+            "nothing" => LogThreshold.Nothing,
+            _ => LogThreshold.Warning,
+        }));
+        _effects.On(Setting.TlsReloadSeconds, _ => ReloadTlsLater(++_reloadGeneration));
         _effects.On(Setting.ClientOutputBufferLimit, _ =>
         {
             turn.Limits.Read(InForce);
@@ -58,5 +71,22 @@ internal sealed class SettingChanges(
         });
         if (context.Settings.HasShards)
             _effects.On(Setting.ClusterNodeTimeoutMs, timeout => status.NodeTimeoutMs = timeout);
+    }
+
+    /// <summary>Reads the certificates again after <c>tls-auto-reload-interval</c>. Setting the interval begins a new generation, which ends the timers of earlier ones.</summary>
+    private void ReloadTlsLater(long generation)
+    {
+        var seconds = InForce.Get(Setting.TlsReloadSeconds);
+        if (seconds == 0)
+            return;
+        context.Later(Math.Min(seconds, ReloadMaxSeconds) * 1000L, () =>
+        {
+            if (generation != _reloadGeneration)
+                return;
+            tls.Touch(Setting.TlsCertFile);
+            if (tls.Apply(InForce) is { } problem)
+                context.Log.Warning("The certificates in use are kept. {0}", problem);
+            ReloadTlsLater(generation);
+        });
     }
 }

@@ -13,7 +13,7 @@ internal sealed class TlsParameters(TlsContext tls)
 
     /// <summary>Notes that a parameter was set or taken back, if it is one of these.</summary>
     public void Touch(ConfigParameter parameter) =>
-        _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication;
+        _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication && parameter != Setting.TlsReloadSeconds;
 
     /// <summary>All parameters of a CONFIG SET are set: loads the files anew if it was about them. Returns why that cannot be, or null; then nothing has changed.</summary>
     public string? Apply(ServerSettings inForce)

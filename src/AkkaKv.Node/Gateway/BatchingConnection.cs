@@ -60,7 +60,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null)
         {
-            if (InputEnd - InputStart <= engine.Settings.QueryBufferLimit && TakeLarge(engine))
+            if (IsWithinQueryLimit(engine, InputEnd - InputStart) && TakeLarge(engine))
                 return true;
             Close();
             return false;
@@ -68,6 +68,15 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         Volatile.Write(ref _baton, Posted);
         PostBatch();
         return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
+    }
+
+    /// <summary>The caller disconnects a client that is not, so it is counted here.</summary>
+    private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
+    {
+        if (bytes <= engine.Settings.QueryBufferLimit)
+            return true;
+        engine.Statistics.RecordQueryLimitDisconnection();
+        return false;
     }
 
     /// <summary>Asks the keyspace to execute the batch, or the rest of it.</summary>
@@ -113,7 +122,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var length = _parser.AwaitedLength;
         if (length < LargeValue.LengthMin || InputEnd - InputStart < SentBeforeLarge || !_parser.MayReceiveElsewhere)
             return true;
-        if (_parser.AwaitedOffset + (long)length > engine.Settings.QueryBufferLimit)
+        if (!IsWithinQueryLimit(engine, _parser.AwaitedOffset + (long)length))
             return false;
         try
         {

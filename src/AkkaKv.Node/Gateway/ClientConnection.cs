@@ -282,6 +282,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     private void CloseForOutput(KeyspaceTurn turn)
     {
+        turn.Engine.Statistics.OutputLimitDisconnections++;
         turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
         turn.Engine.Routers.Dismiss(Session);
         Close();

@@ -42,7 +42,8 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         MasterCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
         var isChange = _outbox.Any(effect => effect is Persist);
         TakeOver();
-        PerformOrKeep(new HeldAnswer(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, command.Request.Is(1, "is-master-down-by-addr")));
+        var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelCommandTarget.MasterByAddress };
+        PerformOrKeep(new HeldAnswer(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
         output.Clear();
         Perform();
         ScheduleDeadline();

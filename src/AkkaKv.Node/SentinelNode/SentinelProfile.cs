@@ -1,3 +1,5 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
@@ -12,6 +14,7 @@ internal sealed class SentinelProfile
     public SentinelProfile(NodeSettings settings, SentinelState state)
     {
         Settings = settings.Sentinel;
+        RedisVersion = settings.Get(Setting.ReportedVersion);
         MyId = state.MyId;
         Voters = SentinelConfiguration.Voters(settings);
         MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
@@ -22,6 +25,9 @@ internal sealed class SentinelProfile
 
     /// <summary>The configuration.</summary>
     public SentinelSettings Settings { get; }
+
+    /// <summary>The version that it reports.</summary>
+    public RedisVersion RedisVersion { get; }
 
     /// <summary>This sentinel's id.</summary>
     public string MyId { get; }

@@ -36,6 +36,7 @@ internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirect
             scripts.Jobs.Count)
         {
             ClusterId = profile.ClusterId,
+            RedisVersion = profile.RedisVersion,
         };
     }
 }

@@ -16,7 +16,7 @@ public static class MasterCommands
         monitor.Step(now, TimePassed.Instance, outbox);
         switch (request[1].ToLowerInvariant())
         {
-            case "master" or "masters":
+            case "master" or "masters" or "primary" or "primaries":
                 InstanceFields.WriteMaster(monitor, reply);
                 break;
             case "replicas" or "slaves":
@@ -33,7 +33,7 @@ public static class MasterCommands
             case "failover":
                 StartFailover(monitor, now, isCoordinated: request.Count > 3, reply, outbox);
                 break;
-            case "is-master-down-by-addr":
+            case "is-master-down-by-addr" or "is-primary-down-by-addr":
                 IsMasterDown(monitor, now, request, reply, outbox);
                 break;
             case "info-cache":

@@ -37,7 +37,7 @@ internal static class MasterOptions
     }
 
     private static bool IsKnown(string option) => option is "down-after-milliseconds" or "failover-timeout" or "parallel-syncs"
-        or "quorum" or "auth-pass" or "auth-user" or "master-reboot-down-after-period" or "rename-command"
+        or "quorum" or "auth-pass" or "auth-user" or "master-reboot-down-after-period" or "primary-reboot-down-after-period" or "rename-command"
         or "notification-script" or "client-reconfig-script";
 
     private static MasterSettings? Rename(MasterSettings settings, string command, string name) =>
@@ -59,7 +59,7 @@ internal static class MasterOptions
         }
         if (!SentinelArguments.TryParse(value, out var number))
             return null;
-        if (option == "master-reboot-down-after-period")
+        if (option is "master-reboot-down-after-period" or "primary-reboot-down-after-period")
             return number < 0 ? null : settings with { MasterRebootDownAfterMs = number };
         if (number <= 0)
             return null;

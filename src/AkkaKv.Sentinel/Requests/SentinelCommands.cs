@@ -47,7 +47,7 @@ public static class SentinelCommands
 
     /// <summary>MASTERS means all, INFO-CACHE those it names.</summary>
     private static bool IsAsked(SentinelSubcommand row, SentinelArguments request, string name) =>
-        row.Name == "masters" || request.From(2).Contains(name);
+        row.Name is "masters" or "primaries" || request.From(2).Contains(name);
 
     private static SentinelRoute? RouteByAddress(
         ISentinelDirectory directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
@@ -71,7 +71,7 @@ public static class SentinelCommands
             case "myid":
                 reply.Bulk(directory.MyId);
                 break;
-            case "get-master-addr-by-name":
+            case "get-master-addr-by-name" or "get-primary-addr-by-name":
                 WriteAddress(directory, request[2], reply);
                 break;
             case "monitor":

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Commands;
 
 namespace AkkaKv.Sentinel;
 
@@ -42,14 +43,14 @@ public sealed record SentinelFacts(
 {
     /// <summary>What the sentinel says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
+
+    /// <summary>The version that it reports.</summary>
+    public RedisVersion RedisVersion { get; init; }
 }
 
 /// <summary>INFO of a sentinel: sections server, clients, stats, cpu and sentinel, with Redis's field names.</summary>
 public static class SentinelInfo
 {
-    /// <summary>The version of Redis whose behaviour is offered.</summary>
-    public const string RedisVersion = "7.0.15";
-
     private static readonly string[] Sections = ["server", "clients", "stats", "cpu", "sentinel"];
 
     /// <summary>The text for the sections asked for; none, <c>default</c>, <c>all</c> or <c>everything</c> means all.</summary>
@@ -96,7 +97,7 @@ public static class SentinelInfo
 
     private static IEnumerable<(string Name, string Value)> Server(SentinelFacts facts) =>
     [
-        ("redis_version", RedisVersion),
+        ("redis_version", facts.RedisVersion.Number()),
         ("redis_mode", "sentinel"),
         ("os", Environment.OSVersion.ToString()),
         ("arch_bits", "64"),

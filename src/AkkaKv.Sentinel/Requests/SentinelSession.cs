@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
@@ -279,7 +280,7 @@ public sealed class SentinelSession
         Reply.Bulk("server");
         Reply.Bulk("redis");
         Reply.Bulk("version");
-        Reply.Bulk(SentinelInfo.RedisVersion);
+        Reply.Bulk(_access.RedisVersion.Number());
         Reply.Bulk("proto");
         Reply.Integer(version);
         Reply.Bulk("id");

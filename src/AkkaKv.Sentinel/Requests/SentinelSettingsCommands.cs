@@ -7,10 +7,10 @@ internal static class SentinelSettingsCommands
 {
     public static void Config(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
-        if (request.Is(2, "get") && request.Count == 4)
-            Get(directory, request[3], reply);
-        else if (request.Is(2, "set") && request.Count == 5)
-            Set(directory, request[3], request[4], reply);
+        if (request.Is(2, "get") && request.Count >= 4)
+            Get(directory, request.From(3).ToArray(), reply);
+        else if (request.Is(2, "set") && request.Count >= 5 && request.Count % 2 == 1)
+            Set(directory, request.From(3), reply);
         else
             reply.Error("ERR Only SENTINEL CONFIG GET <option> / SET <option> <value> are supported.");
     }
@@ -47,10 +47,9 @@ internal static class SentinelSettingsCommands
         reply.Ok();
     }
 
-    private static void Get(ISentinelDirectory directory, string pattern, ReplyWriter reply)
+    private static void Get(ISentinelDirectory directory, string[] patterns, ReplyWriter reply)
     {
-        var lowered = pattern.ToLowerInvariant();
-        var matching = directory.Options.List().Where(option => NamePattern.Matches(lowered, option.Name)).ToList();
+        var matching = directory.Options.List().Where(option => patterns.Any(pattern => NamePattern.Matches(pattern.ToLowerInvariant(), option.Name))).ToList();
         reply.Map(matching.Count);
         foreach (var (name, value) in matching)
         {
@@ -59,21 +58,28 @@ internal static class SentinelSettingsCommands
         }
     }
 
-    private static void Set(ISentinelDirectory directory, string name, string value, ReplyWriter reply)
+    /// <summary>Sets all options or none.</summary>
+    private static void Set(ISentinelDirectory directory, ReadOnlySpan<string> pairs, ReplyWriter reply)
     {
-        var lowered = name.ToLowerInvariant();
-        if (!directory.Options.Has(lowered))
+        var options = directory.Options;
+        var named = new HashSet<string>(StringComparer.Ordinal);
+        for (var index = 0; index < pairs.Length; index += 2)
         {
-            reply.Error($"ERR Invalid argument '{name}' to SENTINEL CONFIG SET");
+            var (name, value) = (pairs[index], pairs[index + 1]);
+            var lowered = name.ToLowerInvariant();
+            if (!options.Has(lowered) || !named.Add(lowered))
+            {
+                reply.Error($"ERR {(options.Has(lowered) ? "Duplicate" : "Invalid")} argument '{name}' to SENTINEL CONFIG SET");
+                return;
+            }
+            if (options.With(lowered, value) is not { } changed)
+            {
+                reply.Error($"ERR Invalid value '{value}' to SENTINEL CONFIG SET '{name}'");
+                return;
+            }
+            options = changed;
         }
-        else if (directory.Options.With(lowered, value) is not { } changed)
-        {
-            reply.Error($"ERR Invalid value '{value}' to SENTINEL CONFIG SET '{name}'");
-        }
-        else
-        {
-            directory.ChangeOptions(changed);
-            SentinelCommands.AnswerWhenSaved(directory, reply);
-        }
+        directory.ChangeOptions(options);
+        SentinelCommands.AnswerWhenSaved(directory, reply);
     }
 }

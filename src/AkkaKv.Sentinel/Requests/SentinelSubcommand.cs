@@ -20,7 +20,7 @@ public enum SentinelCommandTarget
 /// <param name="Name">Lower case.</param>
 /// <param name="Arity">Number of arguments with SENTINEL and the name itself; negative for at least that many, as in COMMAND.</param>
 /// <param name="Target">Who answers.</param>
-/// <param name="Since">The version of Redis that introduced it; <c>AkkaKv</c> for what Redis does not have.</param>
+/// <param name="Since">The version of Redis or Valkey that introduced it; <c>AkkaKv</c> for what Redis does not have.</param>
 /// <param name="Syntax">As HELP shows it.</param>
 /// <param name="Summary">As HELP explains it, line by line.</param>
 public sealed record SentinelSubcommand(
@@ -100,6 +100,10 @@ public sealed record SentinelSubcommand(
             "Show the failovers that this Sentinel ran, with the milliseconds that each",
             "step of them took."),
         new("slaves", 3, SentinelCommandTarget.Master, "2.8.0", null),
+        new("get-primary-addr-by-name", 3, SentinelCommandTarget.Sentinel, "8.0.0", null),
+        new("is-primary-down-by-addr", 6, SentinelCommandTarget.MasterByAddress, "8.0.0", null),
+        new("primaries", 2, SentinelCommandTarget.EveryMaster, "8.0.0", null),
+        new("primary", 3, SentinelCommandTarget.Master, "8.0.0", null),
         new("help", 2, SentinelCommandTarget.Sentinel, "6.2.0", "HELP",
             "Prints this help."),
     ];

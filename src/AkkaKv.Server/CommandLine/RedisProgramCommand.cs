@@ -8,29 +8,31 @@ namespace AkkaKv.Server.CommandLine;
 
 /// <summary>
 /// <c>akkakv redis-server …</c> and <c>akkakv redis-sentinel …</c>, also when the executable is called by such a name: takes the files and options that Redis's programs take, and answers as they do.
+/// <c>valkey-server</c> and <c>valkey-sentinel</c> are the same.
 /// </summary>
 internal static class RedisProgramCommand
 {
-    private const string Server = "redis-server";
-    private const string Sentinel = "redis-sentinel";
+    private static readonly string[] Sentinels = ["redis-sentinel", "valkey-sentinel"];
+    private static readonly string[] Programs = ["redis-server", "valkey-server", .. Sentinels];
 
     /// <summary>The arguments as Redis's program would get them, with its name first; null if the process is called by a name of our own.</summary>
     public static string[]? ArgumentsOf(string[] arguments)
     {
-        if (arguments is [Server or Sentinel, ..])
+        if (arguments is [var first, ..] && Programs.Contains(first))
             return arguments;
         string name = Path.GetFileNameWithoutExtension(ProgramName.Current);
-        return name is Server or Sentinel ? [name, .. arguments] : null;
+        return Programs.Contains(name) ? [name, .. arguments] : null;
     }
 
     /// <summary>Runs the server, or says what such a program says.</summary>
     public static async Task<int> RunAsync(string[] arguments)
     {
-        bool isSentinel = arguments[0] == Sentinel || arguments.Contains("--sentinel");
+        bool isSentinel = Sentinels.Contains(arguments[0]) || arguments.Contains("--sentinel");
         switch (arguments.ElementAtOrDefault(1))
         {
             case "-v" or "--version":
-                Console.WriteLine($"Redis server v={RedisCompatibility.Version} sha=00000000:0 malloc=akkakv-{typeof(RedisProgramCommand).Assembly.GetName().Version!.ToString(3)} bits=64 build=0");
+                RedisVersion version = Environment.GetEnvironmentVariable("AKKAKV_REDIS_VERSION") == "8.8" ? RedisVersion.Redis88 : RedisVersion.Redis70;
+                Console.WriteLine($"Redis server v={version.Number()} sha=00000000:0 malloc=akkakv-{typeof(RedisProgramCommand).Assembly.GetName().Version!.ToString(3)} bits=64 build=0");
                 return ExitCodes.Ok;
             case "-h" or "--help":
                 Console.WriteLine(Usage);
@@ -94,6 +96,7 @@ internal static class RedisProgramCommand
                redis-sentinel /path/to/sentinel.conf, or redis-server /path/to/sentinel.conf --sentinel
 
         Options are lines of the file: --port 7777 --replicaof 127.0.0.1 8888 --save ""
+        --redis-version 8.8 reports that version instead of 7.0. valkey-server and valkey-sentinel are the same programs.
         This is AkkaKv; `akkakv --help` shows what else it does.
         """;
 

@@ -20,6 +20,7 @@ internal static class NodeLogging
             LogThreshold.Debug or LogThreshold.Verbose => LogLevel.Debug,
             LogThreshold.Info => LogLevel.Information,
             LogThreshold.Warning => LogLevel.Warning,
+            LogThreshold.Nothing => LogLevel.None,
             _ => LogLevel.Error,
         };
         ConsoleFormatter formatter = settings.Format == LogFormat.Json ? new JsonLineFormatter() : new RedisLineFormatter();

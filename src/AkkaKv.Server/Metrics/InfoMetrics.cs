@@ -15,7 +15,7 @@ internal static class InfoMetrics
     private static readonly HashSet<string> SameName = new(StringComparer.Ordinal)
     {
         "uptime_in_seconds", "process_id", "hz", "configured_hz",
-        "connected_clients", "blocked_clients", "tracking_clients", "clients_in_timeout_table", "pubsub_clients",
+        "connected_clients", "blocked_clients", "tracking_clients", "clients_in_timeout_table", "pubsub_clients", "watching_clients", "total_watched_keys", "total_blocking_keys",
         "allocator_frag_ratio", "allocator_rss_ratio", "number_of_cached_scripts", "number_of_functions", "number_of_libraries", "mem_fragmentation_ratio",
         "mem_clients_slaves", "mem_clients_normal", "lazyfree_pending_objects", "lazyfreed_objects", "active_defrag_running",
         "async_loading", "rdb_changes_since_last_save", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", "aof_enabled", "aof_rewrite_in_progress", "aof_rewrite_scheduled",
@@ -86,6 +86,13 @@ internal static class InfoMetrics
         ["expired_keys"] = "expired_keys_total",
         ["expired_time_cap_reached_count"] = "expired_time_cap_reached_total",
         ["expire_cycle_cpu_milliseconds"] = "expire_cycle_cpu_time_ms_total",
+        ["expired_subkeys"] = "expired_subkeys_total",
+        ["acl_access_denied_auth"] = "acl_access_denied_auth_total",
+        ["acl_access_denied_cmd"] = "acl_access_denied_cmd_total",
+        ["acl_access_denied_key"] = "acl_access_denied_key_total",
+        ["acl_access_denied_channel"] = "acl_access_denied_channel_total",
+        ["client_query_buffer_limit_disconnections"] = "client_query_buffer_limit_disconnections_total",
+        ["client_output_buffer_limit_disconnections"] = "client_output_buffer_limit_disconnections_total",
         ["evicted_keys"] = "evicted_keys_total",
         ["evicted_clients"] = "evicted_clients_total",
         ["total_eviction_exceeded_time"] = "eviction_exceeded_time_ms_total",

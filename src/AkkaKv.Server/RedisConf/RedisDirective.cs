@@ -38,7 +38,7 @@ internal sealed class RedisConfException(string place, int line, string text, st
         string[] words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         int shown = Array.ConvertAll(words, word => word.ToLowerInvariant()) switch
         {
-            ["requirepass" or "masterauth" or "tls-key-file-pass" or "tls-client-key-file-pass", ..] => 1,
+            ["requirepass" or "masterauth" or "primaryauth" or "tls-key-file-pass" or "tls-client-key-file-pass", ..] => 1,
             ["user" or "rename-command", ..] or ["sentinel", "sentinel-pass", ..] => 2,
             ["sentinel", "auth-pass" or "rename-command", ..] => 3,
             _ => words.Length,

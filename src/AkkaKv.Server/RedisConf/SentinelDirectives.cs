@@ -10,6 +10,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private const string At = "akkakv.sentinel";
     private const string Unknown = "Unrecognized sentinel configuration statement.";
     private const string NoMaster = "No such master with specified name.";
+    private const string RebootPeriod = "master-reboot-down-after-period";
 
     /// <summary>What a sentinel has in common with a data node, under another path.</summary>
     private static readonly Dictionary<string, string> Common = new(StringComparer.Ordinal)
@@ -25,7 +26,8 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         ["down-after-milliseconds"] = ("down-after", "ms"),
         ["failover-timeout"] = ("failover-timeout", "ms"),
         ["parallel-syncs"] = ("parallel-syncs", ""),
-        ["master-reboot-down-after-period"] = ("master-reboot-down-after-period", "ms"),
+        ["master-reboot-down-after-period"] = (RebootPeriod, "ms"),
+        ["primary-reboot-down-after-period"] = (RebootPeriod, "ms"),
         ["auth-user"] = ("user", ""),
         ["auth-pass"] = ("password", ""),
         ["notification-script"] = ("notification-script", ""),
@@ -118,12 +120,15 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             return false;
         if (parameter.Name == "aclfile" && directive.Words is not [""])
             settings.Miss(directive, "A sentinel has its users in its own file: put these lines there");
+        else if (parameter == Setting.TlsReloadSeconds && directive.Words is not ["0"])
+            settings.Miss(directive, "A sentinel reads its certificates only when it starts: remove the line, and restart it after a renewal");
         else
             settings.LeaveOut(directive);
         return true;
     }
 
-    private static bool IsForEveryRole(string setting) => setting.StartsWith("akkakv.log.", StringComparison.Ordinal) || setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
+    private static bool IsForEveryRole(string setting) =>
+        setting == Setting.ReportedVersion.Path || setting.StartsWith("akkakv.log.", StringComparison.Ordinal) || setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
 
     private string? Problem(RedisDirective directive)
     {
@@ -155,7 +160,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         }
 
         if (OfMasters.TryGetValue(option, out (string Setting, string Unit) known) && words.Length == 3)
-            return known.Unit.Length > 0 && !IsPositive(words[2]) ? "negative or zero time parameter." : Of(directive, words[1], known.Setting, words[2] + known.Unit);
+            return (known.Unit.Length > 0 ? TimeProblem(known.Setting, words[2]) : null) ?? Of(directive, words[1], known.Setting, words[2] + known.Unit);
         if (!OfSentinel.TryGetValue(option, out string? setting) || words.Length != 2)
             return Unknown;
         if (option.EndsWith("-hostnames", StringComparison.Ordinal) || option == "deny-scripts-reconfig")
@@ -199,6 +204,11 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         list.Items.Add(item);
         return null;
     }
+
+    /// <summary>Only the period after a reboot may be 0, which turns it off.</summary>
+    private static string? TimeProblem(string setting, string text) => IsPositive(text) ? null
+        : setting != RebootPeriod ? "negative or zero time parameter."
+        : text == "0" ? null : "negative time parameter.";
 
     private static bool IsPositive(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0;
 

@@ -14,18 +14,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private const string WrongCount = "wrong number of arguments";
     private const string Unknown = "Bad directive or wrong number of arguments";
 
-    /// <summary>Directives of Redis 7.2 and 7.4 that tune what is done otherwise here.</summary>
-    private static readonly HashSet<string> Later =
-    [
-        "locale-collate", "cluster-announce-human-nodename", "max-new-connections-per-cycle", "max-new-tls-connections-per-cycle", "hide-user-data-from-log",
-        "set-max-listpack-entries", "set-max-listpack-value",
-    ];
-
-    /// <summary>Directives that have no counterpart and are no parameters of CONFIG either: what Redis 7.0 takes from old files and does nothing with, and aids for its own tests.</summary>
+    /// <summary>Directives that have no counterpart and are no parameters of CONFIG either: what Redis and Valkey take from old files and do nothing with.</summary>
     private static readonly HashSet<string> Meaningless =
     [
-        "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value",
-        "watchdog-period", "rdb-key-save-delay", "key-load-delay", "use-exit-on-panic", "loading-process-events-interval-bytes",
+        "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value", "events-per-io-thread",
     ];
 
     private readonly ClusterDirectives _cluster = new(settings);
@@ -108,6 +100,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
                 return Parameter(directive);
             case "cluster-config-file" or "cluster-port" or "cluster-announce-ip" or "cluster-announce-port" or "cluster-announce-bus-port" when words.Count == 1:
                 return Show(ConfigTable.Find(directive.Name)!, words[0]);
+            case "log-format" when words is [var format] && format.Equals("json", StringComparison.OrdinalIgnoreCase):
+                settings.Set("akkakv.log.format", "json", directive);
+                return Show(ConfigTable.Find(directive.Name)!, format);
             case "tls-cluster" when words.Count == 1:
                 return ConfigTable.Find(directive.Name)!.Check(words[0]);
             default:
@@ -188,7 +183,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
     private string? Parameter(RedisDirective directive)
     {
-        if (Meaningless.Contains(directive.Name) || Later.Contains(directive.Name))
+        if (Meaningless.Contains(directive.Name))
         {
             if (directive.Words.Count != 1)
                 return Unknown;
@@ -218,8 +213,12 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     {
         if (parameter.Is(SettingTraits.OneValue))
         {
-            settings.LeaveOut(directive);
-            return parameter.Check(value);
+            string? malformed = parameter.Check(value);
+            if (malformed is null && parameter.Is(SettingTraits.Strict) && parameter.Change(_values, value) is { } missing)
+                settings.Miss(directive, $"This is not supported: {missing}. Remove the line to start without it");
+            else
+                settings.LeaveOut(directive);
+            return malformed;
         }
 
         if (parameter.Change(_values, value) is { } wrong)

@@ -59,8 +59,12 @@ public sealed class RedisConfRewriter
         return file.Join();
     }
 
-    private static string CanonicalName(string name) =>
-        name == $"{OfSentinel}known-slave" ? $"{OfSentinel}known-replica" : ConfigTable.Find(name)?.Name ?? name.ToLowerInvariant();
+    private static string CanonicalName(string name) => name switch
+    {
+        $"{OfSentinel}known-slave" => $"{OfSentinel}known-replica",
+        $"{OfSentinel}primary-reboot-down-after-period" => $"{OfSentinel}master-reboot-down-after-period",
+        _ => ConfigTable.Find(name)?.Name ?? name.ToLowerInvariant(),
+    };
 
     /// <summary>The directive's name; a sentinel's has two words. Null if the line's quotes do not match, so that Redis cannot read it.</summary>
     private static string? NameOf(ReadOnlySpan<byte> line)

@@ -16,8 +16,6 @@ internal sealed class RandomRedisConf
         "dir", "port", "tls-port", "tls-replication", "tls-cluster", "bind", "daemonize", "syslog-enabled", "cluster-enabled", "replicaof", "aclfile", "bind-source-addr",
         // Lowered where the limit of open files is low; refused by a Redis of Debian; never more than the longest value here.
         "maxclients", "activedefrag", "proto-max-bulk-len",
-        // Redis has no such thing.
-        "quorum-nodes", "quorum-reply-timeout",
     ];
 
     /// <summary>Beside <see cref="DirectiveValues.Usual"/>: other spellings, and what only one directive or a few take.</summary>
@@ -50,7 +48,7 @@ internal sealed class RandomRedisConf
         "unixsocketperm 888", "dbfilename a/b", "appendfilename \"\"", "appenddirname a/b", "proc-title-template {nosuch}", "port 65536", "tls-port x", "'hz' '10", "\"\"", "bind", "dir", "dir nowhere", "daemonize maybe",
     ];
 
-    private static readonly ConfigParameter[] Parameters = [.. ConfigTable.All.Where(parameter => !Excluded.Contains(parameter.Name))];
+    private static readonly ConfigParameter[] Parameters = [.. Redis70Parameters.All.Where(parameter => !Excluded.Contains(parameter.Name))];
 
     private readonly Random _random;
     private readonly bool _mayBeWrong;
@@ -108,7 +106,7 @@ internal sealed class RandomRedisConf
     private string Name(out ConfigParameter parameter)
     {
         parameter = Pick(Parameters);
-        string name = parameter.Alias is not null && _random.Next(2) == 0 ? parameter.Alias : parameter.Name;
+        string name = parameter.Alias is not null && Redis70Parameters.Has(parameter.Alias) && _random.Next(2) == 0 ? parameter.Alias : parameter.Name;
         return _random.Next(8) switch
         {
             0 => name.ToUpperInvariant(),

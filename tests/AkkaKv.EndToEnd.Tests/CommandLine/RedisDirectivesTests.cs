@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
@@ -17,7 +16,6 @@ public sealed class RedisDirectivesTests : IDisposable
     [
         "dir", "logfile", "aclfile", "bind", "unixsocket", "cluster-enabled", "replicaof", "ignore-warnings", "tls-port", "port", "hz",
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
-        "quorum-nodes", "quorum-reply-timeout",
     ];
 
     /// <summary>Values without a use that one of both refuses.</summary>
@@ -49,7 +47,7 @@ public sealed class RedisDirectivesTests : IDisposable
     public async Task A_parameter_takes_the_values_that_it_takes_in_redis_server()
     {
         var differences = new List<string>();
-        var lines = ConfigTable.All.Where(parameter => !Own.Contains(parameter.Name)).SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
+        var lines = Redis70Parameters.All.Where(parameter => !Own.Contains(parameter.Name)).SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
         var files = lines.Select((line, number) => (Line: line, Path: _directory.Write($"{number}.conf", $"{line}\n{Stop}\n"))).ToList();
 
         // A shell starts thousands of processes in a fraction of the time that .NET needs.

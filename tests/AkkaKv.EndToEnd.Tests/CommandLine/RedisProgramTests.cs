@@ -33,6 +33,7 @@ public sealed class RedisProgramTests : IDisposable
     [Theory]
     [InlineData("redis-server", "requirepass hush # the old one")]
     [InlineData("redis-server", "REQUIREPASS \"hush")]
+    [InlineData("valkey-server", "primaryauth hush hush")]
     [InlineData("redis-server", "user ann on >hush\nuser ann on >hush")]
     [InlineData("redis-sentinel", "sentinel monitor m 127.0.0.1 1 1\nsentinel auth-pass m hush hush")]
     public async Task What_it_refuses_it_repeats_without_its_password(string program, string lines)

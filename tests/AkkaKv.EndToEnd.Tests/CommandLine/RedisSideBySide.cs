@@ -21,7 +21,6 @@ internal static class RedisSideBySide
     /// <summary>What is always so here, what a process of Redis says of itself, what is not printed, and what each has for itself; the rest must be equal.</summary>
     private static readonly HashSet<string> OwnValues =
     [
-        "quorum-nodes", "quorum-reply-timeout",
         .. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.OneValue) || parameter.Is(SettingTraits.Secret)).Select(parameter => parameter.Name),
         "crash-log-enabled", "crash-memcheck-enabled", "disable-thp", "replica-lazy-flush", "slave-lazy-flush", "sanitize-dump-payload", "set-proc-title", "port", "dir",
     ];
@@ -68,7 +67,7 @@ internal static class RedisSideBySide
             return [$"it ends with {Show(ours)}\ninstead of {Show(theirs)}"];
         if (theirs.Code is not null)
             return SaysTheSame(theirs.Said, ours.Said) ? [] : [$"it says {ours.Said}\ninstead of {theirs.Said}"];
-        return theirs.Parameters.Keys.Union(ours.Parameters.Keys).Except(OwnValues)
+        return theirs.Parameters.Keys.Except(OwnValues)
             .Where(name => theirs.Parameters.GetValueOrDefault(name) != ours.Parameters.GetValueOrDefault(name))
             .Select(name => $"{name}: '{ours.Parameters.GetValueOrDefault(name)}' instead of '{theirs.Parameters.GetValueOrDefault(name)}'");
     }

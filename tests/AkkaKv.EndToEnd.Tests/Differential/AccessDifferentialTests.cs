@@ -1,6 +1,9 @@
+using System.Text;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
@@ -17,23 +20,35 @@ public sealed class AccessDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion)
+    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(Seeds))]
+    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
+
+    [RequiresProgram(Peer.ValkeyServer)]
+    public void Databases_are_allowed_and_refused_as_by_valkey()
     {
-        using RealRedis redis = new();
-        using RawConnection connection = redis.Connect();
-        using EngineUnderTest engine = new();
-        ArgumentPool pool = new(new Random((seed * 2) + respVersion));
-        List<Request> done = [];
-        for (int i = 0; i < StepsPerSeed; i++)
+        using RealRedis valkey = new(Peer.Valkey);
+        using RawConnection admin = valkey.Connect();
+        using TestNode node = new(new ServerSettings { RedisVersion = Peer.Valkey.Version });
+        string[] rules = ["db=1", "db=1,0,1", "resetdbs", "DB=0 (db=1 +@all ~*)", "db=1 alldbs", "db=1 db=2", "db=" + string.Join(',', Enumerable.Range(0, 16)), "db=", "db=1,", "db=-1", "db=a"];
+        string[] requests =
+        [
+            "PING", "GET a", "DBSIZE", "KEYS *", "FLUSHDB", "FLUSHALL", "PUBLISH c m", "EVAL return(1) 0", "WATCH a", "UNWATCH", "SWAPDB 0 1", "SWAPDB 1 2", "MOVE a 3", "COPY a b DB 3",
+            "SELECT 2", "SELECT 99", "SELECT x", "SELECT 0", "MULTI", "SELECT 1", "SET a 1", "EXEC", "SELECT 1", "GET a", "MOVE a 0", "MULTI", "SELECT 0", "GET a", "EXEC",
+        ];
+        foreach (string rule in rules)
         {
-            List<Request> step = AccessGenerators.Step(pool);
-            List<byte[]> expected = connection.Execute(step);
-            for (int k = 0; k < step.Count; k++)
+            string[] setUser = ["ACL", "SETUSER", "u", "reset", "on", "nopass", "~*", "&*", "+@all", .. rule.Split(' ')];
+            Assert.Equal(admin.Ask(setUser).ToString(), node.Ask(setUser));
+            Assert.Equal(admin.Ask("ACL", "LIST").ToString().Replace(" alldbs", "", StringComparison.Ordinal), node.Line("ACL LIST"));
+            Assert.Equal(admin.Ask("ACL", "DRYRUN", "u", "SELECT", "2").ToString(), node.Line("ACL DRYRUN u SELECT 2"));
+            using RawConnection theirs = valkey.Connect();
+            TestClient ours = node.Connect();
+            foreach (string request in requests.Prepend("AUTH u any"))
             {
-                done.Add(step[k]);
-                string wanted = Comparable(step[k], expected[k]);
-                string got = Comparable(step[k], engine.Execute(step[k]));
-                Assert.True(wanted == got, $"Seed {seed}: {step[k]}\n  redis-server: {wanted}\n  akkakv:       {got}\nafter\n  {string.Join("\n  ", done.TakeLast(40))}");
+                Assert.Equal((rule, request, theirs.Ask(request.Split(' ')).ToString()), (rule, request, ours.Line(request)));
             }
         }
     }
@@ -55,15 +70,36 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    /// <summary>Commands that no category covers are shown in the order of Redis's hash table, which is chance, and HELLO tells who the client is.</summary>
-    private static string Comparable(Request request, byte[] reply)
+    private static void Compare(Peer peer, int seed, int respVersion)
+    {
+        using RealRedis redis = new(peer);
+        using RawConnection connection = redis.Connect();
+        using EngineUnderTest engine = new(peer.Version);
+        ArgumentPool pool = new(new Random((seed * 2) + respVersion));
+        List<Request> done = [];
+        for (int i = 0; i < StepsPerSeed; i++)
+        {
+            List<Request> step = AccessGenerators.Step(pool);
+            List<byte[]> expected = connection.Execute(step);
+            for (int k = 0; k < step.Count; k++)
+            {
+                done.Add(step[k]);
+                string wanted = Comparable(peer, step[k], expected[k]);
+                string got = Comparable(peer, step[k], engine.Execute(step[k]));
+                Assert.True(wanted == got, $"Seed {seed}: {step[k]}\n  redis-server: {wanted}\n  akkakv:       {got}\nafter\n  {string.Join("\n  ", done.TakeLast(40))}");
+            }
+        }
+    }
+
+    /// <summary>Commands that no category covers are shown in the order of Redis 7.0's hash table, which is chance, and HELLO tells who the client is.</summary>
+    private static string Comparable(Peer peer, Request request, byte[] reply)
     {
         if (request.Name == "HELLO")
         {
             return ((char)reply[0]).ToString();
         }
 
-        return Comparable(Read(reply));
+        return peer == Peer.Redis70 ? Comparable(Read(reply)) : Encoding.Latin1.GetString(reply);
     }
 
     private static string Comparable(RespValue value) => value.Items.Count > 0

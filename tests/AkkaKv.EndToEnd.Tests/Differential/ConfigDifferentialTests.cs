@@ -1,10 +1,12 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.EndToEnd.Tests.CommandLine;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>CONFIG's parameters against those of a real redis-server.</summary>
+/// <summary>CONFIG's parameters against those of the real servers.</summary>
 public sealed class ConfigDifferentialTests
 {
     /// <summary>Values that hardly any parameter takes.</summary>
@@ -13,7 +15,29 @@ public sealed class ConfigDifferentialTests
     /// <summary>What is fixed here and not in Redis, what Redis's allocator decides, and a name that only Redis Cluster needs.</summary>
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
-    [RequiresProgram("redis-server")]
+    /// <summary>Redis 8 checks these addresses, names and limits more strictly than 7.0, and lists what is counted for slots in other words.</summary>
+    private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples", "cluster-slot-stats-enabled"];
+
+    [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    public void The_parameters_are_those_of_the_three_servers_and_our_own()
+    {
+        using TestNode node = new();
+        HashSet<string> listed = ["quorum-nodes", "quorum-reply-timeout", "redis-version"];
+        HashSet<string> hidden = [];
+        string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
+        foreach (Peer peer in (Peer[])[Peer.Redis70, Peer.Redis88, Peer.Valkey])
+        {
+            using RealRedis redis = new(peer);
+            using RawConnection connection = redis.Connect();
+            listed.UnionWith(Names(connection.Ask("CONFIG", "GET", "*")));
+            hidden.UnionWith(Names(connection.Ask(["CONFIG", "GET", .. ourHidden])));
+        }
+
+        Assert.Equal(listed.Order(StringComparer.Ordinal), Names(node.Do("CONFIG", "GET", "*")));
+        Assert.Equal(hidden.Order(StringComparer.Ordinal), Names(node.Do(["CONFIG", "GET", .. ourHidden])));
+    }
+
+    [RequiresProgram(Peer.Redis70Server)]
     public void Every_parameter_of_redis_server_has_a_value_here()
     {
         using TestNode node = new();
@@ -21,18 +45,40 @@ public sealed class ConfigDifferentialTests
         using RawConnection connection = redis.Connect();
         string[] theirs = Names(connection.Ask("CONFIG", "GET", "*"));
         Assert.True(theirs.Length > 180, $"only {theirs.Length} parameters");
-        Assert.Equal(theirs, Names(node.Do("CONFIG", "GET", "*")).Except(["quorum-nodes", "quorum-reply-timeout"]));
+        Assert.Empty(theirs.Except(Names(node.Do("CONFIG", "GET", "*"))));
     }
 
-    [RequiresProgram("redis-server")]
-    public void What_redis_server_refuses_as_a_value_is_refused_in_its_words()
+    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [InlineData(Peer.Redis88Server)]
+    [InlineData(Peer.ValkeyServer)]
+    public void The_newer_parameters_can_be_set_to_the_defaults_of_their_server(string server)
     {
         using TestNode node = new();
-        using RealRedis redis = new();
+        using RealRedis redis = new(Peer.Of(server));
+        using RawConnection connection = redis.Connect();
+        IEnumerable<string> hidden = ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).Select(parameter => parameter.Name);
+        foreach (RespValue[] pair in connection.Ask(["CONFIG", "GET", "*", .. hidden]).Items.Chunk(2))
+        {
+            (string name, string value) = (pair[0].Text, pair[1].Text);
+            if (!Redis70Parameters.Has(name) && !name.StartsWith("rdma-", StringComparison.Ordinal) && connection.Ask("CONFIG", "SET", name, value).ToString() == "OK")
+            {
+                Assert.Equal((name, "OK"), (name, node.Ask("CONFIG", "SET", name, value)));
+                Assert.Equal((name, value), (name, node.Do("CONFIG", "GET", name).Items[1].Text));
+            }
+        }
+    }
+
+    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server)]
+    [InlineData(Peer.Redis70Server)]
+    [InlineData(Peer.Redis88Server)]
+    public void What_redis_server_refuses_as_a_value_is_refused_in_its_words(string server)
+    {
+        using TestNode node = new(new ServerSettings { RedisVersion = Peer.Of(server).Version });
+        using RealRedis redis = new(Peer.Of(server));
         using RawConnection connection = redis.Connect();
         List<string> wrong = [];
         int refused = 0;
-        foreach (string name in Names(connection.Ask("CONFIG", "GET", "*")).Except(Incomparable).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
+        foreach (string name in Names(connection.Ask("CONFIG", "GET", "*")).Except([.. Incomparable, .. server == Peer.Redis88Server ? IncomparableWithRedis8 : []]).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
         {
             foreach (string value in Odd)
             {

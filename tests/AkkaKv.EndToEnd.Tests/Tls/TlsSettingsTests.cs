@@ -66,6 +66,13 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-cert-file", fresh.CertFile)).Text);
         Assert.Equal("replaced", await SubjectAsync());
 
+        // With an interval the node does that by itself.
+        var renewed = _authority.Issue("renewed");
+        File.Copy(renewed.CertFile, fresh.CertFile, overwrite: true);
+        File.Copy(renewed.KeyFile, fresh.KeyFile, overwrite: true);
+        Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-auto-reload-interval", "1")).Text);
+        await Eventually.TrueAsync("the renewed certificate is shown", async () => await SubjectAsync() == "renewed");
+
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-auth-clients", "yes")).Text);
         await Assert.ThrowsAnyAsync<Exception>(() => RespConnection.OnceAsync(_port, _authority.Client(), "PING"));
     }

@@ -28,7 +28,7 @@ public sealed class RedisConfDifferentialTests
     private static readonly string[][] Changes =
     [
         ["maxmemory", "104857600"], ["maxmemory", "0"], ["maxmemory", "1000000"], ["maxmemory-clients", "5%"], ["maxmemory-clients", "10mb"], ["maxmemory-clients", "0"], ["timeout", "7"], ["timeout", "0"],
-        ["save", ""], ["save", "10 20"], ["save", "3600 1 300 100 60 10000"], ["client-output-buffer-limit", "normal 1000 2048 9"], ["client-output-buffer-limit", "normal 0 0 0 replica 1gb 1mb 0"],
+        ["save", ""], ["save", "10 20"], ["save", "3600 1 300 100 60 10000"], ["client-output-buffer-limit", "normal 1000000 204800 9"], ["client-output-buffer-limit", "normal 0 0 0 replica 1gb 1mb 0"],
         ["requirepass", "a\u0001b'\"\u00c3\u00a4\\"], ["requirepass", ""], ["masterauth", "x y"], ["masterauth", ""], ["notify-keyspace-events", "KEA"], ["notify-keyspace-events", ""], ["hz", "50"], ["hz", "10"],
         ["hash-max-ziplist-entries", "7"], ["hash-max-listpack-value", "1024"], ["latency-tracking-info-percentiles", ""], ["latency-tracking-info-percentiles", "12.5 33.3333"], ["loglevel", "notice"],
         ["slave-priority", "0"], ["slave-priority", "100"], ["slave-read-only", "no"], ["slave-read-only", "yes"], ["list-compress-depth", "3"], ["proto-max-bulk-len", "1mb"],

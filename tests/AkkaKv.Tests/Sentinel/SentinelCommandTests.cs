@@ -118,6 +118,10 @@ public class SentinelCommandTests
             ["set"] = -5,
             ["simulate-failure"] = -3,
             ["slaves"] = 3,
+            ["get-primary-addr-by-name"] = 3,
+            ["is-primary-down-by-addr"] = 6,
+            ["primaries"] = 2,
+            ["primary"] = 3,
         };
         Assert.Equal(reference.OrderBy(row => row.Key), SentinelSubcommand.All.ToDictionary(row => row.Name, row => row.Arity).OrderBy(row => row.Key));
         foreach (var row in SentinelSubcommand.All)
@@ -322,12 +326,29 @@ public class SentinelCommandTests
         Assert.Equal(("m2", 7009, 2, 900L), (watched.Name, watched.Address.Port, watched.Quorum, watched.DownAfterMs));
     }
 
+    [Theory]
+    [InlineData("masters", "primaries")]
+    [InlineData("master mymaster", "primary mymaster")]
+    [InlineData("get-master-addr-by-name mymaster", "GET-PRIMARY-ADDR-BY-NAME mymaster")]
+    [InlineData("is-master-down-by-addr 127.0.0.1 7001 0 *", "is-primary-down-by-addr 127.0.0.1 7001 0 *")]
+    [InlineData("set mymaster master-reboot-down-after-period 0", "set mymaster primary-reboot-down-after-period 0")]
+    public void Valkey_s_spellings_mean_the_same(string request, string spelled) => Assert.Equal(_directory.Type($"SENTINEL {request}"), _directory.Type($"SENTINEL {spelled}"));
+
+    [Fact]
+    public void Several_options_are_set_together_or_not_at_all()
+    {
+        Assert.Equal("OK", _directory.Type("SENTINEL config set announce-ip 10.0.0.1 announce-port 7"));
+        Assert.StartsWith("ERR Invalid value", _directory.Type("SENTINEL config set announce-ip 10.0.0.2 announce-port x"));
+        Assert.StartsWith("ERR Duplicate argument", _directory.Type("SENTINEL config set announce-port 8 announce-port 9"));
+        Assert.Equal([("announce-ip", "10.0.0.1"), ("announce-port", "7")], Fields(_directory.Send("SENTINEL config get announce-ip announce-p*")));
+    }
+
     [Fact]
     public void Help_explains_every_subcommand()
     {
         var lines = _directory.Send("SENTINEL help").Items.Select(line => line.Text).ToList();
         Assert.Equal("SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", lines[0]);
-        foreach (var row in SentinelSubcommand.All.Where(row => row.Name != "slaves"))
+        foreach (var row in SentinelSubcommand.All.Where(row => row.Name != "slaves" && !row.Name.Contains("primar", StringComparison.Ordinal)))
             Assert.Contains(lines, line => line.StartsWith(row.Name, StringComparison.OrdinalIgnoreCase));
     }
 

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Execution.Eviction;
 
 /// <summary>
-/// Finds the key that the policy evicts next. LRU and LFU look at <c>maxmemory-samples</c> keys of every database and take the best that any sample so
+/// Finds the key that the policy evicts next. LRU, LRM and LFU look at <c>maxmemory-samples</c> keys of every database and take the best that any sample so
 /// far has shown; the key that expires next is known exactly. Keys of slots that this shard does not own are never victims.
 /// </summary>
 internal sealed class VictimSearch(CommandEngine engine)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Keyspace;
@@ -37,6 +38,7 @@ internal static class ServerInfo
         text.Field("executable", facts.Executable);
         text.Field("config_file", facts.ConfigurationFile);
         text.Field("io_threads_active", 0);
+        text.Field("availability_zone", context.Settings.Get(Setting.AvailabilityZone));
     }
 
     public static void WriteClients(CommandContext context, InfoText text)
@@ -44,10 +46,14 @@ internal static class ServerInfo
         CommandEngine engine = context.Engine;
         long maxInput = 0;
         long maxOutput = 0;
+        int subscribed = 0;
+        int watching = 0;
         foreach (ClientSession session in engine.Sessions.All)
         {
             maxInput = Math.Max(maxInput, session.Host.Buffers.Received);
             maxOutput = Math.Max(maxOutput, session.Host.Buffers.Unsent + session.Output.Length);
+            subscribed += session.IsSubscribed ? 1 : 0;
+            watching += session.Watched.Count > 0 ? 1 : 0;
         }
 
         text.Section("Clients");
@@ -60,7 +66,21 @@ internal static class ServerInfo
         text.Field("client_recent_max_output_buffer", maxOutput);
         text.Field("blocked_clients", engine.Waiting.Count);
         text.Field("tracking_clients", engine.Tracking.ClientCount);
+        text.Field("pubsub_clients", subscribed);
+        text.Field("watching_clients", watching);
         text.Field("clients_in_timeout_table", engine.Waiting.TimedCount);
+        text.Field("total_watched_keys", engine.WatchedKeys.KeyCount);
+        text.Field("total_blocking_keys", engine.AwaitedKeys.Count);
+        WritePause(engine.Pause, context.NowMs, text);
+    }
+
+    /// <summary>Valkey's fields. A master that waits for its lease holds writes as it does in a failover; neither has a known end.</summary>
+    private static void WritePause(PauseState pause, long nowMs, InfoText text)
+    {
+        long remainingMs = pause.RemainingMs(nowMs);
+        text.Field("paused_reason", remainingMs > 0 ? "client_pause" : pause.IsActive(nowMs) ? "failover_in_progress" : "none");
+        text.Field("paused_actions", pause.HoldsAllCommands(nowMs) ? "all" : pause.IsActive(nowMs) ? "write" : "none");
+        text.Field("paused_timeout_milliseconds", remainingMs);
     }
 
     public static void WritePersistence(CommandContext context, InfoText text)
@@ -155,7 +175,7 @@ internal static class ServerInfo
             if (keys > 0)
             {
                 string facts = string.Create(CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
-                if (database.ExpiringHashCount > 0)
+                if (database.ExpiringHashCount > 0 || context.Settings.RepliesAsRedis8)
                 {
                     // Of Redis 7.4; readers of 7.0 do not see it where nobody uses it.
                     facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={Math.Min(keys, database.ExpiringHashCount)}");

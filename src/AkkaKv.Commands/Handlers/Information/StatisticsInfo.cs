@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
@@ -32,6 +33,7 @@ internal static class StatisticsInfo
         text.Field("sync_partial_err", counted.SyncPartialErr);
         text.Field("expired_keys", statistics.ExpiredKeys);
         text.Field("expired_subkeys", statistics.ExpiredFields);
+        text.Field("expired_fields", statistics.ExpiredFields);
         text.Fraction("expired_stale_perc", engine.Expiry.EstimateStalePercent(context.NowMs));
         text.Field("expired_time_cap_reached_count", statistics.ExpiryCyclesCutShort);
         text.Field("expire_cycle_cpu_milliseconds", statistics.ExpiryCycleNanoseconds / 1_000_000);
@@ -64,8 +66,15 @@ internal static class StatisticsInfo
         text.Field("total_writes_processed", counted.Writes);
         text.Field("io_threaded_reads_processed", 0);
         text.Field("io_threaded_writes_processed", 0);
+        text.Field("client_query_buffer_limit_disconnections", statistics.QueryLimitDisconnections);
+        text.Field("client_output_buffer_limit_disconnections", statistics.OutputLimitDisconnections);
         text.Field("reply_buffer_shrinks", 0);
         text.Field("reply_buffer_expands", 0);
+        text.Field("acl_access_denied_auth", engine.Access.Log.TotalOf(AclReason.Login));
+        text.Field("acl_access_denied_cmd", engine.Access.Log.TotalOf(AclReason.Command));
+        text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclReason.Key));
+        text.Field("acl_access_denied_channel", engine.Access.Log.TotalOf(AclReason.Channel));
+        text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclReason.Database));
 
         // Not Redis's, which has no garbage collector: how often it ran, and how long it stopped everything.
         text.Field("gc_collections", counters.Collections);

@@ -38,7 +38,7 @@ internal static class AclCommands
     }
 
     /// <summary>ACL CAT [category].</summary>
-    public static void Categories(CommandContext context) => AclReplies.Categories(context.Engine.Table, context.Args, context.Reply);
+    public static void Categories(CommandContext context) => AclReplies.Categories(context.Engine.Access, context.Engine.Table, context.Args, context.Reply);
 
     /// <summary>ACL GENPASS [bits]: hexadecimal digits that nobody can guess.</summary>
     public static void GeneratePassword(CommandContext context) =>
@@ -46,5 +46,5 @@ internal static class AclCommands
 
     /// <summary>ACL DRYRUN user command [argument…]: OK, or why not.</summary>
     public static void DryRun(CommandContext context) =>
-        AclReplies.DryRun(context.Engine.Access, context.Session.Commands, context.Args, context.Reply);
+        AclReplies.DryRun(context.Engine.Access, context.Session.Commands, context.Args, context.Database.Index, context.Reply);
 }

@@ -12,15 +12,16 @@ internal static class AclLogCommand
     private const long DefaultCount = 10;
 
     /// <summary>Runs the command on a data node.</summary>
-    public static void Run(CommandContext context) => Run(context.Engine.Access.Log, context.Args, context.NowMs, context.Reply);
+    public static void Run(CommandContext context) => Run(context.Engine.Access, context.Args, context.NowMs, context.Reply);
 
     /// <summary>Runs the command.</summary>
-    /// <param name="log">What was refused.</param>
+    /// <param name="access">Has the log.</param>
     /// <param name="request">The request.</param>
     /// <param name="nowMs">The time, Unix milliseconds.</param>
     /// <param name="reply">Where the reply goes.</param>
-    public static void Run(AclLog log, in Arguments request, long nowMs, ReplyWriter reply)
+    public static void Run(AccessControl access, in Arguments request, long nowMs, ReplyWriter reply)
     {
+        AclLog log = access.Log;
         long count = DefaultCount;
         if (request.Count > 3)
         {
@@ -48,13 +49,13 @@ internal static class AclLogCommand
         reply.Array(shown);
         for (int i = 0; i < shown; i++)
         {
-            Write(reply, log.Entries[i], nowMs);
+            Write(reply, log.Entries[i], nowMs, access.RepliesAsRedis8);
         }
     }
 
-    private static void Write(ReplyWriter reply, AclLogEntry entry, long nowMs)
+    private static void Write(ReplyWriter reply, AclLogEntry entry, long nowMs, bool asRedis8)
     {
-        reply.Map(7);
+        reply.Map(asRedis8 ? 10 : 7);
         reply.Bulk("count"u8);
         reply.Integer(entry.Count);
         reply.Bulk("reason"u8);
@@ -62,6 +63,7 @@ internal static class AclLogCommand
         {
             AclReason.Key => "key"u8,
             AclReason.Channel => "channel"u8,
+            AclReason.Database => "database"u8,
             AclReason.Login => "auth"u8,
             _ => "command"u8,
         });
@@ -80,6 +82,15 @@ internal static class AclLogCommand
         WriteAge(reply, Math.Max(0, nowMs - entry.AtMs) / 1000.0);
         reply.Bulk("client-info"u8);
         reply.Bulk(entry.Client);
+        if (asRedis8)
+        {
+            reply.Bulk("entry-id"u8);
+            reply.Integer(entry.Id);
+            reply.Bulk("timestamp-created"u8);
+            reply.Integer(entry.CreatedAtMs);
+            reply.Bulk("timestamp-last-updated"u8);
+            reply.Integer(entry.AtMs);
+        }
     }
 
     private static void WriteAge(ReplyWriter reply, double seconds)

@@ -22,12 +22,6 @@ internal static class ConfigCommands
             }
         }
 
-        // valkey-cli asks for Valkey's name before it moves a slot. It is no parameter of its own, so patterns do not match it.
-        if (context.Args.Count == 3 && context.IsWord(2, "cluster-databases"u8))
-        {
-            shown.Add(("cluster-databases", Setting.Databases.Show(context.Settings)));
-        }
-
         context.Reply.Map(shown.Count);
         foreach ((string name, string value) in shown)
         {
@@ -100,11 +94,12 @@ internal static class ConfigCommands
         byte[] bytes = Encoding.ASCII.GetBytes(name);
         for (int i = 2; i < context.Args.Count; i++)
         {
-            if (GlobPattern.IsMatch(context.Args[i], bytes, ignoreCase: true))
+            bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
+            if (!(isPattern && parameter.Is(SettingTraits.Hidden)) && GlobPattern.IsMatch(context.Args[i], bytes, ignoreCase: true))
             {
+                string value = (parameter == LaterParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
+
                 // Redis shows a name that is no pattern as it was asked for.
-                bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
-                string value = parameter.Show(context.Settings);
                 shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
                 return;
             }

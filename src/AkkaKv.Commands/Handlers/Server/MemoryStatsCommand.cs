@@ -3,10 +3,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>MEMORY STATS: the figures of INFO's section on memory under Redis 7.0's other names for them, and those of each database.</summary>
+/// <summary>MEMORY STATS: the figures of INFO's section on memory under Redis's other names for them, and those of each database.</summary>
 internal static class MemoryStatsCommand
 {
     private const int PlainFields = 28;
+    private const int FieldsOfRedis8 = 2;
 
     public static void Run(CommandContext context)
     {
@@ -14,13 +15,16 @@ internal static class MemoryStatsCommand
         var memory = MemoryFigures.Of(engine);
         StoreMemory store = memory.Store;
         ReplyWriter reply = context.Reply;
+        bool asRedis8 = context.Settings.RepliesAsRedis8;
         int databases = 0;
+        long tables = 0;
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
             databases += context.Store[i].Count > 0 ? 1 : 0;
+            tables += context.Store[i].TableMemory + context.Store[i].ExpiryMemory;
         }
 
-        reply.Map(PlainFields + databases);
+        reply.Map(PlainFields + (asRedis8 ? FieldsOfRedis8 : 0) + databases);
         Write(reply, "peak.allocated", engine.Statistics.PeakMemory);
         Write(reply, "total.allocated", memory.Used);
         Write(reply, "startup.allocated", memory.Startup);
@@ -29,12 +33,22 @@ internal static class MemoryStatsCommand
         Write(reply, "clients.normal", memory.NormalClients);
         Write(reply, "cluster.links", 0);
         Write(reply, "aof.buffer", context.Engine.Server.GetAof().BufferMemory);
-        Write(reply, "lua.caches", 0);
-        Write(reply, "functions.caches", 0);
+        Write(reply, "lua.caches", asRedis8 ? engine.Scripts.Cache.Bytes : 0);
+        Write(reply, "functions.caches", asRedis8 ? engine.Scripts.Functions.Bytes : 0);
+        if (asRedis8)
+        {
+            Write(reply, "script.VMs", engine.Scripts.Cache.LuaMemory + engine.Scripts.Functions.LuaMemory);
+        }
+
         Write(reply, "snapshots", memory.Snapshots);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            WriteDatabase(reply, context.Store[i]);
+            WriteDatabase(reply, context.Store[i], asRedis8);
+        }
+
+        if (asRedis8)
+        {
+            Write(reply, "overhead.db.hashtable.lut", tables);
         }
 
         Write(reply, "overhead.total", memory.Overhead);
@@ -56,7 +70,7 @@ internal static class MemoryStatsCommand
         Write(reply, "fragmentation.bytes", memory.Resident - memory.Used);
     }
 
-    private static void WriteDatabase(ReplyWriter reply, Database database)
+    private static void WriteDatabase(ReplyWriter reply, Database database, bool asRedis8)
     {
         if (database.Count == 0)
         {
@@ -64,12 +78,14 @@ internal static class MemoryStatsCommand
         }
 
         reply.Bulk($"db.{database.Index}");
-        reply.Map(3);
+        reply.Map(asRedis8 ? 2 : 3);
         Write(reply, "overhead.hashtable.main", database.TableMemory);
         Write(reply, "overhead.hashtable.expires", database.ExpiryMemory);
-
-        // Only a cluster has it.
-        Write(reply, "overhead.hashtable.slot-to-keys", 0);
+        if (!asRedis8)
+        {
+            // Only a cluster of Redis 7.0 has it.
+            Write(reply, "overhead.hashtable.slot-to-keys", 0);
+        }
     }
 
     private static void Write(ReplyWriter reply, string name, long value)

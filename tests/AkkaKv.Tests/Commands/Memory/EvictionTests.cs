@@ -44,6 +44,41 @@ public sealed class EvictionTests : IDisposable
         Assert.Equal("OK", _node.Line($"CONFIG SET maxmemory {limit}"));
     }
 
+    [Theory]
+    [InlineData("allkeys-lrm")]
+    [InlineData("volatile-lrm")]
+    public void Under_lrm_keys_that_were_only_read_go_before_those_that_were_changed(string policy)
+    {
+        _node.Line($"CONFIG SET maxmemory-policy {policy} maxmemory-samples 20");
+        foreach (string prefix in (string[])["changed:", "read:"])
+        {
+            for (int i = 0; i < 200; i++)
+            {
+                _node.Ask("SET", prefix + i, new string('x', ValueLength), "EX", "5000");
+            }
+
+            _node.Advance(10_000);
+        }
+
+        for (int i = 0; i < 200; i++)
+        {
+            _node.Line($"EXPIRE changed:{i} 4000");
+        }
+
+        _node.Advance(10_000);
+        for (int i = 0; i < 200; i++)
+        {
+            _node.Line($"GET read:{i}");
+            _node.Line($"SETNX read:{i} x");
+        }
+
+        Assert.Equal((20, 10), (_node.Do("OBJECT", "IDLETIME", "read:0").Integer, _node.Do("OBJECT", "IDLETIME", "changed:0").Integer));
+        LimitTo(policy);
+        Fill(50);
+        Assert.Equal(200, CountOf(200, "changed:"));
+        Assert.InRange(CountOf(200, "read:"), 100, 170);
+    }
+
     [Fact]
     public void Who_caches_keys_hears_of_those_that_go()
     {

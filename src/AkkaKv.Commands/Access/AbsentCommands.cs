@@ -1,0 +1,31 @@
+using System.Collections.Frozen;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>
+/// Commands and categories of Redis 8's arrays, vector sets and modules. They are not served, but the users of a Redis 8 name them: such rules are accepted and kept, and allow nothing.
+/// </summary>
+internal static class AbsentCommands
+{
+    /// <summary>The one of these categories that Redis 8 has without modules.</summary>
+    public const string ArrayCategory = "array";
+
+    private static readonly FrozenSet<string> Categories =
+        FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "json", "bloom", "cuckoo", "cms", "topk", "tdigest", "timeseries", "search");
+
+    private static readonly FrozenSet<string> Commands = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset",
+        "vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr", "vsim");
+
+    /// <summary>What stands before the dot in the names of the modules' commands.</summary>
+    private static readonly FrozenSet<string> Modules =
+        FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "json", "bf", "cf", "cms", "topk", "tdigest", "ts", "timeseries", "ft", "_ft", "search");
+
+    public static bool HasCategory(string name) => Categories.Contains(name);
+
+    /// <summary>Whether it is such a command, with or without a subcommand.</summary>
+    public static bool Has(string name) =>
+        name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-' or '|')
+        && (Commands.Contains(name.Split('|')[0]) || (name.Split('.', 2) is [var module, { Length: > 0 }] && Modules.Contains(module)));
+}

@@ -1,0 +1,41 @@
+using AkkaKv.Commands.Table;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>The rules on commands since the last <c>+@all</c> or <c>-@all</c>, in the order given. As in Redis 8, a rule replaces earlier ones on the same name and on its subcommands.</summary>
+internal sealed class GivenRules
+{
+    private readonly List<string> _rules = [];
+
+    /// <summary>The rules, in small letters.</summary>
+    public IReadOnlyList<string> All => _rules;
+
+    /// <summary>Whether one of them names something of <see cref="AbsentCommands"/>.</summary>
+    public bool NameAbsentCommands { get; private set; }
+
+    public GivenRules Clone()
+    {
+        GivenRules copy = new() { NameAbsentCommands = NameAbsentCommands };
+        copy._rules.AddRange(_rules);
+        return copy;
+    }
+
+    public void Clear()
+    {
+        _rules.Clear();
+        NameAbsentCommands = false;
+    }
+
+    /// <summary>Adds a valid rule, with its sign.</summary>
+    /// <param name="rule">The rule.</param>
+    /// <param name="isAbsent">Whether it names something that has no <see cref="CommandRow"/> or category here.</param>
+    public void Add(string rule, bool isAbsent)
+    {
+        // Each character is a byte, so only ASCII has a case.
+        string lowered = string.Concat(rule.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
+        string name = lowered[1..];
+        _rules.RemoveAll(earlier => earlier.AsSpan(1).StartsWith(name, StringComparison.Ordinal) && (earlier.Length == lowered.Length || earlier[lowered.Length] == '|'));
+        _rules.Add(lowered);
+        NameAbsentCommands |= isAbsent;
+    }
+}

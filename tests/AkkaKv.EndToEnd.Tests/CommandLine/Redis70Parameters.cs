@@ -1,0 +1,19 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.EndToEnd.Tests.Differential;
+
+namespace AkkaKv.EndToEnd.Tests.CommandLine;
+
+/// <summary>Our parameters that the installed Redis 7.0 lists, for comparisons with it.</summary>
+internal static class Redis70Parameters
+{
+    private static readonly Lazy<HashSet<string>> Names = new(() =>
+    {
+        using RealRedis redis = new();
+        using RawConnection connection = redis.Connect();
+        return [.. connection.Ask("CONFIG", "GET", "*").Items.Chunk(2).Select(pair => pair[0].Text)];
+    });
+
+    public static IEnumerable<ConfigParameter> All => ConfigTable.All.Where(parameter => Has(parameter.Name));
+
+    public static bool Has(string name) => Names.Value.Contains(name);
+}
