@@ -93,8 +93,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "port" when words is ["0"]:
                 _portless = directive;
                 return Parameter(directive);
-            case "cluster-enabled" when words is [var yes] && yes.Equals("yes", StringComparison.OrdinalIgnoreCase):
-                return null;
+            case "cluster-enabled" when words.Count == 1:
+                return Setting.ClusterEnabled.Check(words[0]);
             case "daemonize" or "pidfile" when words.Count == 1:
                 TakeProcess(directive);
                 return Parameter(directive);

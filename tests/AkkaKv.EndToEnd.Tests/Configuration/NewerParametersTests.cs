@@ -61,6 +61,16 @@ public sealed class NewerParametersTests : IDisposable
         Assert.Contains(("shutdown-on-sigterm", "safe failover"), settings.Parameters);
     }
 
+    [Fact]
+    public void A_file_may_say_that_it_wants_no_cluster()
+    {
+        TranslatedSettings translated = Translate("cluster-enabled yes\ncluster-enabled no");
+        Assert.Empty(translated.Errors);
+        LoadedConfiguration loaded = Load(translated);
+        Assert.Empty(loaded.Problems);
+        Assert.Null(loaded.Settings!.AwaitedCluster);
+    }
+
     [Theory]
     [InlineData("master")]
     [InlineData("primary")]

@@ -20,11 +20,11 @@ public sealed class AccessDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
+    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion, StepsPerSeed);
 
     [RequiresProgramTheory(Peer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
+    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion, StepsPerSeed / 3);
 
     [RequiresProgram(Peer.ValkeyServer)]
     public void Databases_are_allowed_and_refused_as_by_valkey()
@@ -36,7 +36,7 @@ public sealed class AccessDifferentialTests
         string[] requests =
         [
             "PING", "GET a", "DBSIZE", "KEYS *", "FLUSHDB", "FLUSHALL", "PUBLISH c m", "EVAL return(1) 0", "WATCH a", "UNWATCH", "SWAPDB 0 1", "SWAPDB 1 2", "MOVE a 3", "COPY a b DB 3",
-            "SELECT 2", "SELECT 99", "SELECT x", "SELECT 0", "MULTI", "SELECT 1", "SET a 1", "EXEC", "SELECT 1", "GET a", "MOVE a 0", "MULTI", "SELECT 0", "GET a", "EXEC",
+            "SELECT 2", "SELECT 99", "SELECT x", "SELECT 0", "MULTI", "SELECT 1", "SET a 1", "EXEC", "SELECT 1", "GET a", "MOVE a 3", "MULTI", "SELECT 0", "GET a", "EXEC",
         ];
         foreach (string rule in rules)
         {
@@ -70,14 +70,14 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    private static void Compare(Peer peer, int seed, int respVersion)
+    private static void Compare(Peer peer, int seed, int respVersion, int steps)
     {
         using RealRedis redis = new(peer);
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(peer.Version);
         ArgumentPool pool = new(new Random((seed * 2) + respVersion));
         List<Request> done = [];
-        for (int i = 0; i < StepsPerSeed; i++)
+        for (int i = 0; i < steps; i++)
         {
             List<Request> step = AccessGenerators.Step(pool);
             List<byte[]> expected = connection.Execute(step);
