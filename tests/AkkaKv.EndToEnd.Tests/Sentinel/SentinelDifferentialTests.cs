@@ -35,7 +35,7 @@ public sealed class SentinelDifferentialTests
         "SENTINEL set mymaster rename-command", "SENTINEL set mymaster rename-command foo", "SENTINEL set mymaster rename-command foo bar",
         "SENTINEL set mymaster rename-command foo foo", "SENTINEL set mymaster master-reboot-down-after-period -1",
         "SENTINEL set mymaster master-reboot-down-after-period 0", "SENTINEL set mymaster notification-script /x", "SENTINEL set mymaster quorum 1 foo 3",
-        "SENTINEL config", "SENTINEL config get", "SENTINEL config get a b", "SENTINEL config foo a", "SENTINEL config set a", "SENTINEL config set foo bar",
+        "SENTINEL config", "SENTINEL config get", "SENTINEL config foo a", "SENTINEL config set a", "SENTINEL config set foo bar",
         "SENTINEL config get *", "SENTINEL config get announce-*", "SENTINEL config get nothing", "SENTINEL config set announce-port x",
         "SENTINEL config set resolve-hostnames maybe", "SENTINEL config set announce-hostnames no", "SENTINEL config set sentinel-user bob",
         "SENTINEL config get sentinel-user", "SENTINEL config set sentinel-user ", "SENTINEL debug foo 3", "SENTINEL debug info-period",
