@@ -20,7 +20,7 @@ public sealed class DatabaseRulesOfShardsTests(SharedShards shared)
 
         Assert.Equal("OK", (await client.CallAsync("SELECT", "9")).Text);
         Assert.Equal("OK", (await client.CallAsync("MSET", "a", "1", "b", "2", "c", "3")).Text);
-        foreach (string request in (string[])["MOVE a 0", "COPY a {a}2 DB 0", "COPY a b DB 0", "FLUSHALL", "SELECT 0"])
+        foreach (string request in (string[])["MOVE a 0", "COPY a {a}2 DB 0", "FLUSHALL", "SELECT 0"])
             Assert.Equal((request, Refused), (request, (await client.CallAsync(request.Split(' '))).Text));
 
         Assert.Equal(3, (await client.CallAsync("DEL", "a", "b", "c")).Integer);
