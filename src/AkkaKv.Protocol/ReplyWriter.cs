@@ -29,6 +29,9 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>2 or 3: what the client agreed to by HELLO.</summary>
     public int RespVersion { get; set; } = 2;
 
+    /// <summary>Whether doubles have their shortest form, as since Redis 7.2, instead of 17 significant digits.</summary>
+    public bool ShortestDoubles { get; set; }
+
     /// <summary>Whether replies are dropped instead of written (CLIENT REPLY OFF, the link from a master).</summary>
     public bool Muted { get; set; }
 
@@ -191,11 +194,11 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>Completes <paramref name="open"/> as a set of <paramref name="count"/> items.</summary>
     public void EndSet(in OpenAggregate open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
-    /// <summary>A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them; infinities are <c>inf</c> and <c>-inf</c>.</summary>
+    /// <summary>A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them, unless <see cref="ShortestDoubles"/> is set; infinities are <c>inf</c> and <c>-inf</c>.</summary>
     public void Double(double value)
     {
         Span<byte> text = stackalloc byte[32];
-        int length = FormatDouble(value, text);
+        int length = ShortestDoubles ? ShortestDouble.Format(value, text) : FormatDouble(value, text);
         if (RespVersion == 2)
         {
             Bulk(text[..length]);
@@ -270,7 +273,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         Output.Advance(reply.Length);
     }
 
-    /// <summary>Writes <paramref name="value"/> as Redis's replies do; returns the length. 32 bytes always suffice.</summary>
+    /// <summary>Writes <paramref name="value"/> as Redis 7.0's replies do; returns the length. 32 bytes always suffice.</summary>
     public static int FormatDouble(double value, Span<byte> destination)
     {
         if (double.IsInfinity(value) || double.IsNaN(value))

@@ -32,7 +32,7 @@ internal static class GeoReplies
         reply.Bulk(text[..(length + decimals)]);
     }
 
-    /// <summary>Longitude and latitude, each with up to 17 decimals.</summary>
+    /// <summary>Longitude and latitude, each with up to 17 decimals or in its shortest form.</summary>
     public static void Point(this ReplyWriter reply, GeoPoint point)
     {
         reply.Array(2);
@@ -42,6 +42,12 @@ internal static class GeoReplies
 
     private static void Coordinate(ReplyWriter reply, double degrees)
     {
+        if (reply.ShortestDoubles)
+        {
+            reply.Double(degrees);
+            return;
+        }
+
         Span<byte> text = stackalloc byte[TextMax];
         degrees.TryFormat(text, out int length, "F17", CultureInfo.InvariantCulture);
         ReadOnlySpan<byte> number = ((ReadOnlySpan<byte>)text[..length]).TrimEnd((byte)'0').TrimEnd((byte)'.');

@@ -81,7 +81,10 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
             database.EditSortedSet(entry).Expand();
     }
 
-    internal override void Digest(Entry entry, ref ValueDigest digest)
+    internal override void Digest(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest, WriteForDigest);
+
+    /// <summary>The digest with scores as <paramref name="writeScore"/> formats them, which depends on the version of Redis.</summary>
+    internal static void Digest(Entry entry, ref ValueDigest digest, Func<double, Span<byte>, int> writeScore)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         Span<byte> score = stackalloc byte[ScoreLengthMax];
@@ -89,7 +92,7 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
         {
             var pair = default(ValueDigest);
             pair.Mix(element.Member.AsBytes(scratch));
-            pair.Mix(score[..WriteForDigest(element.Score, score)]);
+            pair.Mix(score[..writeScore(element.Score, score)]);
             digest.Xor(pair);
         }
     }
