@@ -228,6 +228,7 @@ public sealed class CommandEngine : IDisposable
         Statistics.ConnectionsReceived++;
         ClientSession session = Sessions.Add(host, address, localAddress, nowMs);
         session.Commands = Settings.Commands;
+        session.Reply.ShortestDoubles = Settings.RepliesAsRedis8;
         this.LogOut(session);
         return session;
     }

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence;
 
@@ -12,8 +14,8 @@ public struct DataDigest
 {
     private ValueDigest _digest;
 
-    /// <summary>The digest of all databases; forty zeros if they are empty.</summary>
-    public static string Of(Store store)
+    /// <summary>The digest of all databases; forty zeros if they are empty. With <paramref name="shortestScores"/> it is that of Redis 7.2 and later.</summary>
+    public static string Of(Store store, bool shortestScores = false)
     {
         var all = default(DataDigest);
         Span<byte> number = stackalloc byte[sizeof(uint)];
@@ -24,39 +26,42 @@ public struct DataDigest
             BinaryPrimitives.WriteUInt32BigEndian(number, (uint)index);
             all._digest.Mix(number);
             for (var keys = store[index].Contents.Entries; keys.MoveNext();)
-                all.AddKey(new Entry(keys.Current));
+                all.AddKey(new Entry(keys.Current), shortestScores);
         }
 
         return all.ToString();
     }
 
     /// <summary>The digest of one value with its expiry (DEBUG DIGEST-VALUE); forty zeros for a key that is not there.</summary>
-    public static string OfValue(Entry entry)
+    public static string OfValue(Entry entry, bool shortestScores = false)
     {
         var value = default(DataDigest);
         if (entry.Exists)
-            value.AddValue(entry);
+            value.AddValue(entry, shortestScores);
         return value.ToString();
     }
 
     /// <inheritdoc/>
     public override readonly string ToString() => Convert.ToHexStringLower(_digest);
 
-    private void AddKey(Entry entry)
+    private void AddKey(Entry entry, bool shortestScores)
     {
         var key = default(DataDigest);
         key._digest.Mix(entry.Key);
-        key.AddValue(entry);
+        key.AddValue(entry, shortestScores);
         _digest.Xor(key._digest);
     }
 
-    private void AddValue(Entry entry)
+    private void AddValue(Entry entry, bool shortestScores)
     {
         var type = ValueTypes.Of(entry.Type);
         Span<byte> number = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(number, type.RedisNumber);
         _digest.Mix(number);
-        type.Digest(entry, ref _digest);
+        if (shortestScores && entry.Type == DataType.ZSet)
+            SortedSetOperations.Digest(entry, ref _digest, ShortestDouble.FormatDigits);
+        else
+            type.Digest(entry, ref _digest);
         if (entry.ExpireAtMs != Database.NoExpiry)
             _digest.Xor("!!expire!!"u8);
     }

@@ -61,6 +61,9 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>The version of the protocol in which the script wants and gives replies.</summary>
     public int RespVersion => Session.Reply.RespVersion;
 
+    /// <inheritdoc/>
+    public bool ShortestDoubles => _engine.Settings.RepliesAsRedis8;
+
     /// <summary>How long it has run.</summary>
     public long ElapsedMs => (_engine.Server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
 
@@ -85,6 +88,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         session.IsNoTouch = caller.IsNoTouch;
         session.Reply.RespVersion = 2;
         session.Reply.Muted = false;
+        session.Reply.ShortestDoubles = ShortestDoubles;
         _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _dispatcher.RunningRow, _dispatcher.RunningRequest) : -1;
         Start();
     }

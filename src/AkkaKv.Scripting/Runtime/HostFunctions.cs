@@ -190,7 +190,8 @@ internal static unsafe class HostFunctions
                     break;
                 case LuaType.Number:
                     // Redis writes all 17 digits, not the 14 of Lua.
-                    request.Add(digits[..FormatNumber(ToNumber(state, i), digits)]);
+                    double number = ToNumber(state, i);
+                    request.Add(digits[..(runtime.Host.ShortestDoubles ? ShortestDouble.FormatArgument(number, digits) : FormatNumber(number, digits))]);
                     break;
                 default:
                     return false;

@@ -5,6 +5,9 @@ namespace AkkaKv.Scripting.Runtime;
 /// <summary>What a running script asks of its surroundings. Called on the thread that runs the script, while it runs.</summary>
 public interface IScriptHost
 {
+    /// <summary>Whether numbers reach commands in their shortest form, as since Redis 7.2, instead of with 17 digits.</summary>
+    bool ShortestDoubles => false;
+
     /// <summary>
     /// Runs a command. Returns its reply as it would go over the wire, a refusal as an error reply; valid until the next call. <paramref name="request"/> is not kept.
     /// </summary>
