@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers;
 
 /// <summary>
-/// What HSCAN, SSCAN and ZSCAN have in common: key cursor [MATCH pattern] [COUNT n], and a reply in which the cursor stands before elements of which nobody knows
+/// What HSCAN, SSCAN and ZSCAN have in common: key cursor [MATCH pattern] [COUNT n] [NOVALUES | NOSCORES], and a reply in which the cursor stands before elements of which nobody knows
 /// beforehand how many there are. The walk's state, which must not hold spans, therefore is a class; one per scan.
 /// </summary>
 internal sealed class ElementScan
@@ -34,13 +34,16 @@ internal sealed class ElementScan
     /// <summary>Where the elements go for now.</summary>
     public ReplyWriter Reply { get; }
 
+    /// <summary>NOVALUES of HSCAN, NOSCORES of ZSCAN.</summary>
+    public bool OmitsValues { get; private set; }
+
     /// <summary>
     /// Reads the arguments in Redis's order: cursor, key, its type, options. Null when that was answered already: an error, or the key is missing.
     /// </summary>
     public static ElementScan? TryBegin(CommandContext context, DataType type, out ulong cursor, out Entry entry)
     {
         entry = default;
-        if (!ScanCursor.TryParse(context.Args[2], out cursor))
+        if (!TryParseCursor(context, out cursor))
         {
             context.Reply.Error("ERR invalid cursor"u8);
             return null;
@@ -58,7 +61,7 @@ internal sealed class ElementScan
         }
 
         ElementScan scan = new(context);
-        return scan.TryReadOptions() ? scan : null;
+        return scan.TryReadOptions(type) ? scan : null;
     }
 
     /// <summary>Whether an element is wanted; ask it for every element.</summary>
@@ -87,15 +90,28 @@ internal sealed class ElementScan
         _gathered.Clear();
     }
 
-    private bool TryReadOptions()
+    /// <summary>Redis 8 skips leading blanks, and refuses an empty or negative cursor.</summary>
+    private static bool TryParseCursor(CommandContext context, out ulong cursor)
     {
-        for (int i = 3; i < _context.Args.Count; i += 2)
+        ReadOnlySpan<byte> text = context.Args[2];
+        if (!context.Settings.RepliesAsRedis8)
+        {
+            return ScanCursor.TryParse(text, out cursor);
+        }
+
+        ReadOnlySpan<byte> number = text.TrimStart(" \t\n\v\f\r"u8);
+        return ScanCursor.TryParse(number, out cursor) && number is [not 0, ..] && !(DecimalNumber.TryParse(text, out long signed) && signed < 0);
+    }
+
+    private bool TryReadOptions(DataType type)
+    {
+        for (int i = 3; i < _context.Args.Count; i++)
         {
             ReadOnlySpan<byte> word = _context.Args[i];
             bool hasValue = i + 1 < _context.Args.Count;
             if (Ascii.EqualsIgnoreCase(word, "COUNT"u8) && hasValue)
             {
-                if (!_context.TryReadInteger(i + 1, out _wanted))
+                if (!_context.TryReadInteger(++i, out _wanted))
                 {
                     return false;
                 }
@@ -108,11 +124,17 @@ internal sealed class ElementScan
             }
             else if (Ascii.EqualsIgnoreCase(word, "MATCH"u8) && hasValue)
             {
-                _patternArgument = GlobPattern.IsMatchAll(_context.Args[i + 1]) ? 0 : i + 1;
+                i++;
+                _patternArgument = GlobPattern.IsMatchAll(_context.Args[i]) ? 0 : i;
+            }
+            else if ((type == DataType.Hash && Ascii.EqualsIgnoreCase(word, "NOVALUES"u8)) || (type == DataType.ZSet && Ascii.EqualsIgnoreCase(word, "NOSCORES"u8)))
+            {
+                OmitsValues = true;
             }
             else
             {
-                _context.Reply.Error(ErrorText.Syntax);
+                bool isMisplaced = _context.Settings.RepliesAsRedis8 && Ascii.EqualsIgnoreCase(word, "NOVALUES"u8);
+                _context.Reply.Error(isMisplaced ? "ERR NOVALUES option can only be used in HSCAN"u8 : ErrorText.Syntax);
                 return false;
             }
         }

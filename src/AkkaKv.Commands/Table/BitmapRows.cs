@@ -14,7 +14,7 @@ internal static class BitmapRows
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Counts the bits that are set in a string or a range of it.",
-            Syntax = "key.key [index{start.int end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]",
+            Syntax = "key.key [index{start.int [end_index{end.int [index_unit(byte!BYTE|bit!BIT)^7.0.0]}]}]",
             Complexity = "O(N)",
         },
         new("bitfield", -2, "3.2.0", Write | DenyOom, BitFieldCommands.ReadWrite)

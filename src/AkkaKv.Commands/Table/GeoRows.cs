@@ -99,8 +99,8 @@ internal static class GeoRows
             Categories = AclCategories.Geo,
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
-            Summary = "Finds members inside a circle or box.",
-            Syntax = "key.key from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double}) by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH]",
+            Summary = "Finds members inside a circle, box or polygon.",
+            Syntax = "key.key [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int vertices{longitude.double latitude.double}+}^9.0.0) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [withcoord!WITHCOORD] [withdist!WITHDIST] [withhash!WITHHASH]",
             Complexity = "O(N+log(M))",
         },
         new("geosearchstore", -8, "6.2.0", Write | DenyOom, GeoSearchCommands.SearchStore)
@@ -112,8 +112,8 @@ internal static class GeoRows
                 KeySpec.Range("RO access", 2),
             ],
             Routing = Route.ByKeys,
-            Summary = "Stores the members found inside a circle or box.",
-            Syntax = "destination.key source.key1 from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double}) by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [storedist!STOREDIST]",
+            Summary = "Stores the members found inside a circle, box or polygon.",
+            Syntax = "destination.key source.key1 [from(FROMMEMBER=member|FROMLONLAT=longitude_latitude{longitude.double latitude.double})] by(circle{BYRADIUS=radius.double unit(m!M|km!KM|ft!FT|mi!MI)}|box{BYBOX=width.double height.double unit(m!M|km!KM|ft!FT|mi!MI)}|polygon{BYPOLYGON=num_vertices.int vertices{longitude.double latitude.double}+}^9.0.0) [order(asc!ASC|desc!DESC)] [count{COUNT=count.int [any!ANY]}] [storedist!STOREDIST]",
             Complexity = "O(N+log(M))",
         },
     ];

@@ -101,7 +101,7 @@ internal static class SortedSetRows
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
             Routing = Route.ByKeys,
             Summary = "Computes the intersection of sorted sets.",
-            Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)] [withscores!WITHSCORES]",
+            Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX|count!COUNT^8.8.0)] [withscores!WITHSCORES]",
             Complexity = "O(N*K)",
         },
         new("zintercard", -3, "7.0.0", ReadOnly | MovableKeys, AggregateCommands.IntersectionCount)
@@ -123,7 +123,7 @@ internal static class SortedSetRows
             ],
             Routing = Route.ByKeys,
             Summary = "Stores the intersection of sorted sets.",
-            Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)]",
+            Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX|count!COUNT^8.8.0)]",
             Complexity = "O(N*K)",
         },
         new("zlexcount", 4, "2.8.9", ReadOnly | Fast, LookupCommands.CountByMember)
@@ -225,14 +225,14 @@ internal static class SortedSetRows
             Syntax = "dst.key src.key1 min max [sortby(byscore!BYSCORE|bylex!BYLEX)] [rev!REV] [LIMIT=offset_count{offset.int count.int}]",
             Complexity = "O(log(N)+M)",
         },
-        new("zrank", 3, "2.0.0", ReadOnly | Fast, LookupCommands.Rank)
+        new("zrank", -3, "2.0.0", ReadOnly | Fast, LookupCommands.Rank)
         {
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Tells the rank of a member, lowest score first.",
-            Syntax = "key.key member",
+            Syntax = "key.key member [withscore!WITHSCORE^7.2.0]",
             Complexity = "O(log(N))",
         },
         new("zrem", -3, "1.2.0", Write | Fast, RemoveCommands.Remove)
@@ -302,14 +302,14 @@ internal static class SortedSetRows
             Complexity = "O(log(N)+M)",
             Deprecated = ("6.2.0", "ZRANGE, REV, BYSCORE"),
         },
-        new("zrevrank", 3, "2.0.0", ReadOnly | Fast, LookupCommands.ReverseRank)
+        new("zrevrank", -3, "2.0.0", ReadOnly | Fast, LookupCommands.ReverseRank)
         {
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Named,
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = Route.ByKeys,
             Summary = "Tells the rank of a member, highest score first.",
-            Syntax = "key.key member",
+            Syntax = "key.key member [withscore!WITHSCORE^7.2.0]",
             Complexity = "O(log(N))",
         },
         new("zscan", -3, "2.8.0", ReadOnly, ScanCommand.Execute)
@@ -319,7 +319,7 @@ internal static class SortedSetRows
             Routing = Route.ByKeys,
             Summary = "Iterates over members and scores.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int]",
+            Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int] [noscores!NOSCORES^8.0.0]",
             Complexity = "O(1)",
         },
         new("zscore", 3, "1.2.0", ReadOnly | Fast, LookupCommands.Score)
@@ -338,7 +338,7 @@ internal static class SortedSetRows
             Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
             Routing = Route.ByKeys,
             Summary = "Computes the union of sorted sets.",
-            Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)] [withscores!WITHSCORES]",
+            Syntax = "numkeys.int key.key+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX|count!COUNT^8.8.0)] [withscores!WITHSCORES]",
             Complexity = "O(N)",
         },
         new("zunionstore", -4, "2.0.0", Write | DenyOom | MovableKeys, AggregateCommands.UnionStore)
@@ -351,7 +351,7 @@ internal static class SortedSetRows
             ],
             Routing = Route.ByKeys,
             Summary = "Stores the union of sorted sets.",
-            Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX)]",
+            Syntax = "destination.key numkeys.int key.key1+ [WEIGHTS=weight.int+] [AGGREGATE=aggregate(sum!SUM|min!MIN|max!MAX|count!COUNT^8.8.0)]",
             Complexity = "O(N)",
         },
     ];

@@ -6,10 +6,11 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>BITOP AND|OR|XOR|NOT destination source…: the length of the result, which is that of the longest source.</summary>
+/// <summary>BITOP AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination source…: the length of the result, which is that of the longest source.</summary>
 internal static class BitOpCommand
 {
     private const int FirstSource = 3;
+    private const int BlockLength = 16 * 1024;
 
     /// <summary>Runs the command.</summary>
     public static void Run(CommandContext context)
@@ -23,6 +24,12 @@ internal static class BitOpCommand
         if (operation == BitwiseOperation.Not && context.Args.Count != FirstSource + 1)
         {
             context.Reply.Error("ERR BITOP NOT must be called with a single source key."u8);
+            return;
+        }
+
+        if (ComparesWithFirst(operation) && context.Args.Count == FirstSource + 1)
+        {
+            context.Reply.Error($"ERR BITOP {Encoding.ASCII.GetString(context.Args[1]).ToUpperInvariant()} must be called with at least two source keys.");
             return;
         }
 
@@ -47,36 +54,85 @@ internal static class BitOpCommand
             Entry entry = context.OverwriteString(destination, result, Database.NoExpiry);
             entry.Form = StringForm.Raw;
             context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, destination);
+            if (IsNewerThanRedis70(operation))
+            {
+                context.PropagateInstead("SET"u8, destination, result);
+            }
         }
         else if (context.Database.Remove(destination))
         {
             context.SignalModified(destination);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, destination);
+            if (IsNewerThanRedis70(operation))
+            {
+                context.PropagateInstead("DEL"u8, destination);
+            }
         }
 
         context.Reply.Integer(length);
     }
 
+    /// <summary>Redis 7.0 does not know the newer operations, so replicas get their result.</summary>
+    private static bool IsNewerThanRedis70(BitwiseOperation operation) => ComparesWithFirst(operation) || operation == BitwiseOperation.One;
+
+    private static bool ComparesWithFirst(BitwiseOperation operation) => operation is BitwiseOperation.Diff or BitwiseOperation.Diff1 or BitwiseOperation.AndOr;
+
     private static void Combine(CommandContext context, BitwiseOperation operation, Span<byte> result)
     {
-        // A master removed all expired keys in the look-ups before, so these change nothing; on a replica they stay hidden.
-        Entry first = context.LookupQuiet(context.Args[FirstSource]);
-        if (first.Exists)
+        if (operation == BitwiseOperation.One)
         {
-            first.StringValue.CopyTo(result);
+            CombineOne(context, result);
+            return;
         }
 
+        if (ComparesWithFirst(operation))
+        {
+            FoldOthers(context, BitwiseOperation.Or, result);
+            BitwiseKernel.CombineWithFirst(operation, result, Source(context, FirstSource));
+            return;
+        }
+
+        Source(context, FirstSource).CopyTo(result);
         if (operation == BitwiseOperation.Not)
         {
             BitwiseKernel.Invert(result);
             return;
         }
 
+        FoldOthers(context, operation, result);
+    }
+
+    private static void FoldOthers(CommandContext context, BitwiseOperation operation, Span<byte> result)
+    {
         for (int i = FirstSource + 1; i < context.Args.Count; i++)
         {
-            Entry source = context.LookupQuiet(context.Args[i]);
-            BitwiseKernel.Fold(operation, result, source.Exists ? source.StringValue : default);
+            BitwiseKernel.Fold(operation, result, Source(context, i));
         }
+    }
+
+    /// <summary>Works a block at a time, so that it needs no second buffer as long as the result.</summary>
+    private static void CombineOne(CommandContext context, Span<byte> result)
+    {
+        Span<byte> seen = stackalloc byte[BlockLength];
+        for (int start = 0; start < result.Length; start += BlockLength)
+        {
+            seen.Clear();
+            for (int i = FirstSource; i < context.Args.Count; i++)
+            {
+                ReadOnlySpan<byte> source = Source(context, i);
+                if (source.Length > start)
+                {
+                    BitwiseKernel.FoldOne(result[start..], seen, source.Slice(start, Math.Min(BlockLength, source.Length - start)));
+                }
+            }
+        }
+    }
+
+    private static ReadOnlySpan<byte> Source(CommandContext context, int argument)
+    {
+        // A master removed all expired keys in the look-ups before, so this one changes nothing; on a replica they stay hidden.
+        Entry source = context.LookupQuiet(context.Args[argument]);
+        return source.Exists ? source.StringValue : default;
     }
 
     private static bool TryParseOperation(ReadOnlySpan<byte> word, out BitwiseOperation operation)
@@ -84,6 +140,10 @@ internal static class BitOpCommand
         operation = Ascii.EqualsIgnoreCase(word, "AND"u8) ? BitwiseOperation.And
             : Ascii.EqualsIgnoreCase(word, "OR"u8) ? BitwiseOperation.Or
             : Ascii.EqualsIgnoreCase(word, "XOR"u8) ? BitwiseOperation.Xor
+            : Ascii.EqualsIgnoreCase(word, "DIFF"u8) ? BitwiseOperation.Diff
+            : Ascii.EqualsIgnoreCase(word, "DIFF1"u8) ? BitwiseOperation.Diff1
+            : Ascii.EqualsIgnoreCase(word, "ANDOR"u8) ? BitwiseOperation.AndOr
+            : Ascii.EqualsIgnoreCase(word, "ONE"u8) ? BitwiseOperation.One
             : BitwiseOperation.Not;
         return operation != BitwiseOperation.Not || Ascii.EqualsIgnoreCase(word, "NOT"u8);
     }

@@ -2,17 +2,20 @@ using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Strings;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
 /// <summary>BITCOUNT and BITPOS.</summary>
+/// <remarks>Redis 8 checks the range before the key. Redis 7.0 checks the key first, and ignores the range if the key is missing.</remarks>
 internal static class BitRangeCommands
 {
-    /// <summary>BITCOUNT key [start end [BYTE | BIT]].</summary>
+    /// <summary>BITCOUNT key [start [end [BYTE | BIT]]].</summary>
     public static void Count(CommandContext context)
     {
-        // Redis looks at the key before it looks at the range: a missing key is 0 whatever the range says.
-        if (!context.TryReadString(context.Args[1], out Entry entry))
+        GivenRange range = default;
+        bool rangeFirst = context.Settings.RepliesAsRedis8;
+        if ((rangeFirst && !TryReadCountRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
         {
             return;
         }
@@ -23,37 +26,13 @@ internal static class BitRangeCommands
             return;
         }
 
+        if (!rangeFirst && !TryReadCountRange(context, out range))
+        {
+            return;
+        }
+
         ReadOnlySpan<byte> value = entry.StringValue;
-        int count = context.Args.Count;
-        if (count == 2)
-        {
-            context.Reply.Integer(BitRange.CountAll(value));
-            return;
-        }
-
-        if (count is not (4 or 5))
-        {
-            context.Reply.Error(ErrorText.Syntax);
-            return;
-        }
-
-        if (!context.TryReadInteger(2, out long start) || !context.TryReadInteger(3, out long end))
-        {
-            return;
-        }
-
-        // Two negative positions in the wrong order are an empty range for Redis before it looks at the unit, even at a wrong one.
-        if (start < 0 && end < 0 && start > end)
-        {
-            context.Reply.Integer(0);
-            return;
-        }
-
-        if (!TryParseUnit(context, 4, out bool inBits))
-        {
-            return;
-        }
-
+        (long start, long end, bool inBits) = range;
         bool any = ByteRange.TryClamp(ref start, ref end, inBits ? value.Length * 8L : value.Length);
         (long first, long last) = ToBits(start, end, inBits);
         context.Reply.Integer(any ? BitRange.Count(value, first, last) : 0);
@@ -73,7 +52,9 @@ internal static class BitRangeCommands
             return;
         }
 
-        if (!context.TryReadString(context.Args[1], out Entry entry))
+        GivenRange range = default;
+        bool rangeFirst = context.Settings.RepliesAsRedis8;
+        if ((rangeFirst && !TryReadPositionRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
         {
             return;
         }
@@ -85,30 +66,14 @@ internal static class BitRangeCommands
             return;
         }
 
+        if (!rangeFirst && !TryReadPositionRange(context, out range))
+        {
+            return;
+        }
+
         ReadOnlySpan<byte> value = entry.StringValue;
-        int count = context.Args.Count;
-        if (count > 6)
-        {
-            context.Reply.Error(ErrorText.Syntax);
-            return;
-        }
-
-        long start = 0;
-        bool inBits = false;
-        bool hasEnd = count >= 5;
-        if ((count >= 4 && !context.TryReadInteger(3, out start)) || !TryParseUnit(context, 5, out inBits))
-        {
-            return;
-        }
-
-        long length = inBits ? value.Length * 8L : value.Length;
-        long end = length - 1;
-        if (hasEnd && !context.TryReadInteger(4, out end))
-        {
-            return;
-        }
-
-        if (!ByteRange.TryClampEach(ref start, ref end, length))
+        (long start, long end, bool inBits) = range;
+        if (!ByteRange.TryClampEach(ref start, ref end, inBits ? value.Length * 8L : value.Length))
         {
             context.Reply.Integer(-1);
             return;
@@ -118,7 +83,62 @@ internal static class BitRangeCommands
         long found = BitRange.Find(value, wanted == 1, first, last);
 
         // Without an end the value counts as followed by zeros, so a search for a zero always succeeds.
+        bool hasEnd = context.Args.Count >= 5;
         context.Reply.Integer(found < 0 && wanted == 0 && !hasEnd ? value.Length * 8L : found);
+    }
+
+    private static bool TryReadCountRange(CommandContext context, out GivenRange range)
+    {
+        range = default;
+        int count = context.Args.Count;
+        long start = 0;
+        long end = -1;
+
+        // Only Valkey takes a start without an end. If that start is no integer, the error is Redis's.
+        if (count > 5 || (count == 3 && !DecimalNumber.TryParse(context.Args[2], out start)))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+            return false;
+        }
+
+        if (count >= 4 && (!context.TryReadInteger(2, out start) || !context.TryReadInteger(3, out end)))
+        {
+            return false;
+        }
+
+        // Redis 7.0 answers two negative positions in the wrong order before it looks at the unit, even at a wrong one.
+        bool inBits = false;
+        bool ignoresUnit = start < 0 && end < 0 && start > end && !context.Settings.RepliesAsRedis8;
+        if (!ignoresUnit && !TryParseUnit(context, 4, out inBits))
+        {
+            return false;
+        }
+
+        range = new GivenRange(start, end, inBits);
+        return true;
+    }
+
+    private static bool TryReadPositionRange(CommandContext context, out GivenRange range)
+    {
+        range = default;
+        int count = context.Args.Count;
+        if (count > 6)
+        {
+            context.Reply.Error(ErrorText.Syntax);
+            return false;
+        }
+
+        long start = 0;
+        long end = -1;
+        if ((count >= 4 && !context.TryReadInteger(3, out start))
+            || !TryParseUnit(context, 5, out bool inBits)
+            || (count >= 5 && !context.TryReadInteger(4, out end)))
+        {
+            return false;
+        }
+
+        range = new GivenRange(start, end, inBits);
+        return true;
     }
 
     private static (long First, long Last) ToBits(long start, long end, bool inBits) =>
@@ -143,4 +163,6 @@ internal static class BitRangeCommands
         context.Reply.Error(ErrorText.Syntax);
         return false;
     }
+
+    private readonly record struct GivenRange(long Start, long End, bool InBits);
 }

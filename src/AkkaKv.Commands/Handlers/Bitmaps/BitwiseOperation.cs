@@ -17,6 +17,18 @@ public enum BitwiseOperation
 
     /// <summary>The one source, inverted.</summary>
     Not,
+
+    /// <summary>A bit is set where it is set in the first source and in none of the others.</summary>
+    Diff,
+
+    /// <summary>A bit is set where it is clear in the first source and set in at least one of the others.</summary>
+    Diff1,
+
+    /// <summary>A bit is set where it is set in the first source and in at least one of the others.</summary>
+    AndOr,
+
+    /// <summary>A bit is set where it is set in exactly one source.</summary>
+    One,
 }
 
 /// <summary>
@@ -42,7 +54,45 @@ public static class BitwiseKernel
                 Xor(common, source);
                 break;
             default:
-                throw new ArgumentOutOfRangeException(nameof(operation), operation, "NOT has one source, there is nothing to fold.");
+                throw new ArgumentOutOfRangeException(nameof(operation), operation, "Only AND, OR and XOR fold one source at a time.");
+        }
+    }
+
+    /// <summary>Completes DIFF, DIFF1 or ANDOR: <paramref name="result"/> holds the OR of all sources but <paramref name="first"/>.</summary>
+    public static void CombineWithFirst(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> first)
+    {
+        if (operation == BitwiseOperation.Diff1)
+        {
+            // Setting the first source's bits and then flipping them clears them.
+            Fold(BitwiseOperation.Or, result, first);
+            Fold(BitwiseOperation.Xor, result, first);
+            return;
+        }
+
+        if (operation == BitwiseOperation.Diff)
+        {
+            Invert(result);
+        }
+
+        Fold(BitwiseOperation.And, result, first);
+    }
+
+    /// <summary>A step of ONE: <paramref name="once"/> has the bits that exactly one source had so far, <paramref name="seen"/> those that any had.</summary>
+    public static void FoldOne(Span<byte> once, Span<byte> seen, ReadOnlySpan<byte> source)
+    {
+        Span<Vector<byte>> onceVectors = MemoryMarshal.Cast<byte, Vector<byte>>(once);
+        Span<Vector<byte>> seenVectors = MemoryMarshal.Cast<byte, Vector<byte>>(seen);
+        ReadOnlySpan<Vector<byte>> vectors = MemoryMarshal.Cast<byte, Vector<byte>>(source);
+        for (int i = 0; i < vectors.Length; i++)
+        {
+            onceVectors[i] = (onceVectors[i] & ~vectors[i]) | (vectors[i] & ~seenVectors[i]);
+            seenVectors[i] |= vectors[i];
+        }
+
+        for (int i = vectors.Length * Vector<byte>.Count; i < source.Length; i++)
+        {
+            once[i] = (byte)((once[i] & ~source[i]) | (source[i] & ~seen[i]));
+            seen[i] |= source[i];
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.SortedSets;
 using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
@@ -93,6 +94,37 @@ internal static class GeoArguments
         }
 
         shape = shape with { Width = width, Height = height, IsBox = true, Unit = unit };
+        return true;
+    }
+
+    /// <summary>The number of vertices and their coordinates.</summary>
+    public static bool TryReadPolygon(this CommandContext context, int index, ref GeoShape shape, out int vertexCount)
+    {
+        vertexCount = 0;
+        if (!DecimalNumber.TryParse(context.Args[index], out long count) || count is < int.MinValue or > int.MaxValue)
+        {
+            context.Reply.Error("ERR invalid number of vertices"u8);
+            return false;
+        }
+
+        if (count < 3 || count > (context.Args.Count - index - 1) / 2)
+        {
+            context.Reply.Error("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"u8);
+            return false;
+        }
+
+        GeoPoint[] vertices = new GeoPoint[count];
+        for (int i = 0; i < vertices.Length; i++)
+        {
+            if (!context.TryReadPoint(index + 1 + (i * 2), out vertices[i]))
+            {
+                return false;
+            }
+        }
+
+        GeoPolygon polygon = new(vertices);
+        shape = new GeoShape(polygon.Center, Width: 0, Height: 0, IsBox: false, Unit: 1) { Polygon = polygon };
+        vertexCount = vertices.Length;
         return true;
     }
 

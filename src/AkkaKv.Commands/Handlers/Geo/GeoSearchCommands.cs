@@ -8,6 +8,7 @@ namespace AkkaKv.Commands.Handlers.Geo;
 internal static class GeoSearchCommands
 {
     /// <summary>GEOSEARCH key FROMMEMBER member | FROMLONLAT lon lat BYRADIUS radius unit | BYBOX width height unit [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH].</summary>
+    /// <remarks>BYPOLYGON count lon lat [lon lat ...] takes the place of both FROM and BY.</remarks>
     public static void Search(CommandContext context) => Execute(context, GeoSearchForm.Search, mayStore: false);
 
     /// <summary>GEOSEARCHSTORE destination, then as GEOSEARCH, [STOREDIST].</summary>
@@ -67,6 +68,10 @@ internal static class GeoSearchCommands
 
         bool isSearch = context.Row.FullName.StartsWith("geosearch", StringComparison.Ordinal);
         context.StoreSortedSet(context.Args[request.StoreIndex], result, isSearch ? "geosearchstore"u8 : "georadiusstore"u8);
+        if (request.Shape.Polygon is not null)
+        {
+            context.PropagateStored(context.Args[request.StoreIndex]);
+        }
     }
 
     private static void Write(CommandContext context, GeoSearchRequest request, Element member, GeoMatch match)

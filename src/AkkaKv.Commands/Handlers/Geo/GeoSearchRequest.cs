@@ -219,6 +219,19 @@ internal sealed class GeoSearchRequest
     /// <summary>The words of GEOSEARCH that say where and how large; how many arguments that were, -1: refused with another error.</summary>
     private int ReadShape(int index, int rest)
     {
+        // A polygon brings its own center, so only another polygon may come before or after it.
+        bool isPolygon = _shape.Polygon is not null;
+        if (rest >= 2 && (isPolygon || !(_hasCenter || _hasShape)) && _context.IsWord(index, "BYPOLYGON"u8))
+        {
+            _hasCenter = _hasShape = true;
+            return _context.TryReadPolygon(index + 1, ref _shape, out int vertexCount) ? 2 + (vertexCount * 2) : -1;
+        }
+
+        if (isPolygon)
+        {
+            return 0;
+        }
+
         bool isFromPoint = _hasCenter && !_isFromMember;
         if (rest >= 1 && !isFromPoint && _context.IsWord(index, "FROMMEMBER"u8))
         {

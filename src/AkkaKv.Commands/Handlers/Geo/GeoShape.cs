@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>What is searched: a circle, or a box whose sides go along meridians and parallels.</summary>
+/// <summary>What is searched: a circle, a box whose sides go along meridians and parallels, or a polygon.</summary>
 /// <param name="Center">The middle.</param>
 /// <param name="Width">The radius of a circle, the width of a box; in units.</param>
 /// <param name="Height">The height of a box; of a circle anything.</param>
@@ -10,13 +10,23 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
 {
     private const double MercatorMax = 20037726.37;
 
+    /// <summary>The polygon, if the shape is one. It has no width and height then.</summary>
+    public GeoPolygon? Polygon { get; init; }
+
     /// <summary>Metres from the middle to the farthest point.</summary>
-    private double Reach => Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
+    private double Reach => Polygon?.Reach ?? Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
 
     /// <summary>Whether a point lies in the shape; then with its distance from the middle in metres.</summary>
     public bool Contains(GeoPoint point, out double distance)
     {
         distance = 0;
+        if (Polygon is not null)
+        {
+            bool isInside = Polygon.Contains(point);
+            distance = isInside ? GeoMath.Distance(Center, point) : 0;
+            return isInside;
+        }
+
         if (!IsBox)
         {
             distance = GeoMath.Distance(Center, point);
@@ -39,7 +49,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// </summary>
     public GeoCell[] Cover()
     {
-        GeoBounds bounds = Bounds();
+        GeoBounds bounds = Polygon?.Bounds ?? Bounds();
         int step = EstimateStep();
         GeoCell[] cells = CellsAround(step);
         if (step > 1 && !AreEnough(cells, bounds))
@@ -79,7 +89,8 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// <summary>The cell of the middle, then north, south, east, west, north-east, north-west, south-east, south-west of it.</summary>
     private GeoCell[] CellsAround(int step)
     {
-        GeoCell middle = GeoCell.Of(Center, step);
+        // The center of a polygon around a pole may lie beyond the latitudes that have cells.
+        GeoCell middle = GeoCell.Of(Center with { Latitude = Math.Clamp(Center.Latitude, -GeoCell.LatitudeMax, GeoCell.LatitudeMax) }, step);
         return
         [
             middle, middle.Neighbor(0, 1), middle.Neighbor(0, -1), middle.Neighbor(1, 0), middle.Neighbor(-1, 0),

@@ -12,9 +12,15 @@ internal static class HyperLogLogInspection
     // Six standard errors of 1.04 / sqrt(16384): what a correct implementation does not exceed.
     private const double SelfTestTolerance = 6 * 0.008125;
 
-    /// <summary>PFDEBUG GETREG|DECODE|ENCODING|TODENSE key.</summary>
+    /// <summary>PFDEBUG GETREG|DECODE|ENCODING|TODENSE key, and PFDEBUG SIMD ON|OFF.</summary>
     public static void Debug(CommandContext context)
     {
+        if (context.IsWord(1, "simd"u8))
+        {
+            SwitchSimd(context);
+            return;
+        }
+
         ReadOnlySpan<byte> key = context.Args[2];
         Entry entry = context.LookupWrite(key);
         if (!entry.Exists)
@@ -102,6 +108,23 @@ internal static class HyperLogLogInspection
         }
 
         context.Reply.Ok();
+    }
+
+    /// <summary>Redis switches between two implementations that give the same results. There is only one here, so the switch has no effect.</summary>
+    private static void SwitchSimd(CommandContext context)
+    {
+        if (context.IsWord(2, "on"u8))
+        {
+            context.Reply.SimpleString("enabled"u8);
+        }
+        else if (context.IsWord(2, "off"u8))
+        {
+            context.Reply.SimpleString("disabled"u8);
+        }
+        else
+        {
+            context.Reply.Error("ERR Argument must be ON or OFF"u8);
+        }
     }
 
     private static string? Fault(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> dense, ReadOnlySpan<byte> sparse, int added)

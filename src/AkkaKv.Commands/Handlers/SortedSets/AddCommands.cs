@@ -34,6 +34,12 @@ internal static class AddCommands
                 context.Touch(context.Database.Find(key));
             }
 
+            // Redis 8 converts by the number of arguments, even if few of them turn out to be new.
+            if (elements.Length > context.Store.Limits.ZsetMaxListpackEntries && context.Settings.RepliesAsRedis8 && context.Database.Find(key).IsCompact)
+            {
+                editor.Expand();
+            }
+
             foreach (AddedElement element in elements)
             {
                 AddOne(editor, context.Args[element.MemberIndex], element.Score, flags, ref result);

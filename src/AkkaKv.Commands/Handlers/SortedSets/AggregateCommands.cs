@@ -9,7 +9,7 @@ internal static class AggregateCommands
 {
     private delegate void Operation(Database database, AggregateRequest request, SortedSetEditor result);
 
-    /// <summary>ZUNION numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX] [WITHSCORES].</summary>
+    /// <summary>ZUNION numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES].</summary>
     public static void Union(CommandContext context) => Answer(context, AggregateWords.Scores | AggregateWords.WithScores, Union);
 
     /// <summary>ZINTER, with the arguments of ZUNION.</summary>
@@ -18,7 +18,7 @@ internal static class AggregateCommands
     /// <summary>ZDIFF numkeys key [key ...] [WITHSCORES].</summary>
     public static void Subtract(CommandContext context) => Answer(context, AggregateWords.WithScores, Subtract);
 
-    /// <summary>ZUNIONSTORE destination numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX].</summary>
+    /// <summary>ZUNIONSTORE destination numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT].</summary>
     public static void UnionStore(CommandContext context) => Store(context, AggregateWords.Scores, Union, "zunionstore"u8);
 
     /// <summary>ZINTERSTORE, with the arguments of ZUNIONSTORE.</summary>
@@ -72,6 +72,10 @@ internal static class AggregateCommands
         using SortedSetBuilder result = context.Database.BuildSortedSet();
         operation(context.Database, request, result.Editor);
         context.StoreSortedSet(context.Args[1], result, name);
+        if (request.NamesCount)
+        {
+            context.PropagateStored(context.Args[1]);
+        }
     }
 
     private static void Union(Database database, AggregateRequest request, SortedSetEditor result)
@@ -84,7 +88,7 @@ internal static class AggregateCommands
             while (walk.MoveNext())
             {
                 ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
-                double score = Weighted(source.Weight, walk.Score);
+                double score = ZeroIfNaN(request.Weigh(source.Weight, walk.Score));
                 SortedSetElement present = result.Find(member);
                 if (!present.Exists)
                 {
@@ -139,7 +143,7 @@ internal static class AggregateCommands
     /// <summary>The combined score of a member of the first input, if it is in all others too.</summary>
     private static bool TryIntersect(Database database, AggregateRequest request, ReadOnlySpan<byte> member, double firstScore, out double score)
     {
-        score = Weighted(request.Sources[0].Weight, firstScore);
+        score = ZeroIfNaN(request.Weigh(request.Sources[0].Weight, firstScore));
         for (int i = 1; i < request.Sources.Length; i++)
         {
             if (!request.Sources[i].TryGetScore(database, member, out double other))
@@ -147,16 +151,12 @@ internal static class AggregateCommands
                 return false;
             }
 
-            score = request.Combine(score, other * request.Sources[i].Weight);
+            score = request.Combine(score, request.Weigh(request.Sources[i].Weight, other));
         }
 
         return true;
     }
 
     /// <summary>An infinite score with the weight 0 is 0.</summary>
-    private static double Weighted(double weight, double score)
-    {
-        double weighted = weight * score;
-        return double.IsNaN(weighted) ? 0 : weighted;
-    }
+    private static double ZeroIfNaN(double weighted) => double.IsNaN(weighted) ? 0 : weighted;
 }

@@ -11,6 +11,9 @@ internal enum Aggregate
     Sum,
     Min,
     Max,
+
+    /// <summary>The sum of the weights of the inputs that have the member.</summary>
+    Count,
 }
 
 /// <summary>Which words the commands of the family know.</summary>
@@ -42,6 +45,9 @@ internal sealed class AggregateRequest
 
     /// <summary>AGGREGATE.</summary>
     public Aggregate Aggregate { get; private set; }
+
+    /// <summary>Whether the request has AGGREGATE COUNT, which Redis 7.0 refuses even if a later AGGREGATE overrides it.</summary>
+    public bool NamesCount { get; private set; }
 
     /// <summary>WITHSCORES.</summary>
     public bool WithScores { get; private set; }
@@ -104,6 +110,9 @@ internal sealed class AggregateRequest
             Sources[place] = source;
         }
     }
+
+    /// <summary>What a member's score in one input contributes. It is NaN for an infinite score with the weight 0.</summary>
+    public double Weigh(double weight, double score) => Aggregate == Aggregate.Count ? weight : weight * score;
 
     /// <summary>Combines a score with another one; infinities that cancel each other are 0.</summary>
     public double Combine(double score, double other)
@@ -185,8 +194,10 @@ internal sealed class AggregateRequest
         Aggregate? aggregate = context.IsWord(index, "SUM"u8) ? Aggregate.Sum
             : context.IsWord(index, "MIN"u8) ? Aggregate.Min
             : context.IsWord(index, "MAX"u8) ? Aggregate.Max
+            : context.IsWord(index, "COUNT"u8) ? Aggregate.Count
             : null;
         Aggregate = aggregate ?? Aggregate;
+        NamesCount |= aggregate == Aggregate.Count;
         return aggregate is not null;
     }
 }

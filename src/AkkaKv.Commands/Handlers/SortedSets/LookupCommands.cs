@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.SortedSets;
 
@@ -57,14 +58,21 @@ internal static class LookupCommands
         }
     }
 
-    /// <summary>ZRANK key member.</summary>
+    /// <summary>ZRANK key member [WITHSCORE].</summary>
     public static void Rank(CommandContext context) => Rank(context, downwards: false);
 
-    /// <summary>ZREVRANK key member.</summary>
+    /// <summary>ZREVRANK key member [WITHSCORE].</summary>
     public static void ReverseRank(CommandContext context) => Rank(context, downwards: true);
 
     private static void Rank(CommandContext context, bool downwards)
     {
+        bool withScore = context.Args.Count == 4 && context.IsWord(3, "WITHSCORE"u8);
+        if (context.Args.Count > 3 && !withScore)
+        {
+            RefuseOption(context);
+            return;
+        }
+
         if (!context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
         {
             return;
@@ -74,11 +82,41 @@ internal static class LookupCommands
         long rank = entry.Exists ? view.RankOf(context.Args[2]) : -1;
         if (rank < 0)
         {
-            context.Reply.NullBulk();
+            if (withScore)
+            {
+                context.Reply.NullArray();
+            }
+            else
+            {
+                context.Reply.NullBulk();
+            }
+
             return;
         }
 
+        if (withScore)
+        {
+            context.Reply.Array(2);
+        }
+
         context.Reply.Integer(downwards ? view.Count - 1 - rank : rank);
+        if (withScore)
+        {
+            AnswerScore(context, entry, context.Args[2]);
+        }
+    }
+
+    /// <summary>Redis 7.0 has no option here, so it reports any further argument as one too many.</summary>
+    private static void RefuseOption(CommandContext context)
+    {
+        if (context.Args.Count == 4 && context.Settings.RepliesAsRedis8)
+        {
+            context.Reply.Error(ErrorText.Syntax);
+        }
+        else
+        {
+            context.WrongArgumentCount();
+        }
     }
 
     private static void AnswerScore(CommandContext context, Entry entry, ReadOnlySpan<byte> member)

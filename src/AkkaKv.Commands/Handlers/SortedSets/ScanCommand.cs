@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZSCAN key cursor [MATCH pattern] [COUNT n]: members and scores in one flat array.</summary>
+/// <summary>ZSCAN key cursor [MATCH pattern] [COUNT n] [NOSCORES]: members and scores in one flat array.</summary>
 internal static class ScanCommand
 {
     // Up to here a compact sorted set has whole scores as integers, and shows them so.
@@ -22,10 +22,22 @@ internal static class ScanCommand
         SortedSetView view = context.Database.ReadSortedSet(entry);
         do
         {
-            cursor = view.Scan(cursor, ref scan, entry.IsCompact ? WriteCompact : Write);
+            // Even Redis 8 writes 17 digits for the scores of a large sorted set.
+            cursor = view.Scan(
+                cursor, ref scan, scan.OmitsValues ? WriteMember : !entry.IsCompact ? Write : context.Reply.ShortestDoubles ? WriteShortest : WriteCompact);
         }
         while (scan.GoesOn(cursor));
         scan.End(cursor);
+    }
+
+    private static void WriteMember(ref ElementScan scan, Element member, double score)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        if (scan.Matches(member.AsBytes(scratch)))
+        {
+            scan.Reply.Bulk(member);
+            scan.Wrote(1);
+        }
     }
 
     private static void Write(ref ElementScan scan, Element member, double score)
@@ -35,6 +47,17 @@ internal static class ScanCommand
         {
             scan.Reply.Bulk(member);
             scan.Reply.Bulk(scratch[..ReplyWriter.FormatDouble(score, scratch)]);
+            scan.Wrote(2);
+        }
+    }
+
+    private static void WriteShortest(ref ElementScan scan, Element member, double score)
+    {
+        Span<byte> scratch = stackalloc byte[ShortestDouble.MaxLength];
+        if (scan.Matches(member.AsBytes(scratch)))
+        {
+            scan.Reply.Bulk(member);
+            scan.Reply.Bulk(scratch[..ShortestDouble.Format(score, scratch)]);
             scan.Wrote(2);
         }
     }

@@ -18,6 +18,7 @@ public sealed class SortedSetAllocationTests
     [InlineData("ZMSCORE z a missing")]
     [InlineData("ZRANK z b")]
     [InlineData("ZREVRANK z b")]
+    [InlineData("ZRANK z b WITHSCORE")]
     [InlineData("ZCARD z")]
     [InlineData("ZCOUNT z 1 (3")]
     [InlineData("ZRANGE z 0 -1")]
