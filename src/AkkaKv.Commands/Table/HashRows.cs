@@ -195,7 +195,7 @@ internal static class HashRows
             Routing = Route.ByKeys,
             Summary = "Iterates over fields and values.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int]",
+            Syntax = "key.key cursor.int [MATCH=pattern.pattern] [COUNT=count.int] [novalues!NOVALUES^7.4.0]",
             Complexity = "O(1)",
         },
         new("hset", -4, "2.0.0", Write | DenyOom | Fast, FieldWriteCommands.Set)

@@ -57,7 +57,7 @@ internal static class WholeHashCommands
         }
     }
 
-    /// <summary>HSCAN key cursor [MATCH pattern] [COUNT n].</summary>
+    /// <summary>HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES].</summary>
     public static void Scan(CommandContext context)
     {
         ElementScan? scan = ElementScan.TryBegin(context, DataType.Hash, out ulong cursor, out Entry entry);
@@ -100,8 +100,12 @@ internal static class WholeHashCommands
         if (scan.Matches(field.Name.AsBytes(scratch)))
         {
             scan.Reply.Bulk(field.Name);
-            scan.Reply.Bulk(field.Value);
-            scan.Wrote(2);
+            if (!scan.OmitsValues)
+            {
+                scan.Reply.Bulk(field.Value);
+            }
+
+            scan.Wrote(scan.OmitsValues ? 1 : 2);
         }
     }
 }
