@@ -46,7 +46,7 @@ public sealed class CommandTableTests
     [Theory]
     [InlineData("set", "<key> <value> [NX | XX] [GET] [EX <seconds> | PX <milliseconds> | EXAT <unix-time-seconds> | PXAT <unix-time-milliseconds> | KEEPTTL]")]
     [InlineData("xread", "[COUNT <count>] [BLOCK <milliseconds>] STREAMS <key> ... <id> ...")]
-    [InlineData("geosearch", "<key> (FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>) (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI)) "
+    [InlineData("geosearch", "<key> [FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>] (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI) | BYPOLYGON <num_vertices> <longitude> <latitude> ...) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
     [InlineData("client|kill", "(<ip:port> | ([ID <client-id>] | [TYPE NORMAL | MASTER | SLAVE | REPLICA | PUBSUB] | [USER <username>] | [ADDR <ip:port>] | [LADDR <ip:port>] "
         + "| [SKIPME <yes/no>]) ...)")]
