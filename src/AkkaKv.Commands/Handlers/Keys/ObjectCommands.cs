@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>OBJECT ENCODING, REFCOUNT, IDLETIME and FREQ: what Redis tells about the inside of a value.</summary>
 internal static class ObjectCommands
 {
-    // Redis keeps one shared object for each of the numbers below this, and shows this count for it.
+    // Redis 7.0 keeps one shared object for each of the numbers below this, and shows this count for it.
     private const long SharedIntegers = 10_000;
     private const long SharedReferenceCount = int.MaxValue;
 
@@ -17,7 +17,7 @@ internal static class ObjectCommands
     {
         if (TryFind(context, out Entry entry))
         {
-            context.Reply.Bulk(EncodingOf(entry));
+            context.Reply.Bulk(EncodingOf(context, entry));
         }
     }
 
@@ -26,7 +26,7 @@ internal static class ObjectCommands
     {
         if (TryFind(context, out Entry entry))
         {
-            bool shared = IsInteger(entry, out long number) && number is >= 0 and < SharedIntegers;
+            bool shared = !context.Settings.RepliesAsRedis8 && IsInteger(entry, out long number) && number is >= 0 and < SharedIntegers;
             context.Reply.Integer(shared ? SharedReferenceCount : 1);
         }
     }
@@ -79,6 +79,10 @@ internal static class ObjectCommands
     }
 
     /// <summary>What OBJECT ENCODING answers.</summary>
+    internal static ReadOnlySpan<byte> EncodingOf(CommandContext context, Entry entry) =>
+        context.Settings.RepliesAsRedis8 ? ValueTypes.Of(entry.Type).Redis8EncodingOf(entry) : EncodingOf(entry);
+
+    /// <summary>The encoding by Redis 7.0's names.</summary>
     internal static ReadOnlySpan<byte> EncodingOf(Entry entry) => ValueTypes.Of(entry.Type).EncodingOf(entry);
 
     private static bool IsInteger(Entry entry, out long number)

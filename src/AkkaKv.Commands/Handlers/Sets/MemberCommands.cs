@@ -17,6 +17,11 @@ internal static class MemberCommands
         }
 
         SetEditor set = context.OpenSet(key, entry);
+        if (context.Settings.RepliesAsRedis8)
+        {
+            set.Expect(context.Args.Count - 2, context.Args[2]);
+        }
+
         int added = 0;
         for (int i = 2; i < context.Args.Count; i++)
         {

@@ -40,6 +40,7 @@ public readonly unsafe ref struct ListEditor
             Packed.Insert(Listpack.HeadSize, element);
         else
             Chain.PushFirst(element);
+        NoteGrowth();
     }
 
     /// <summary>Adds an element behind the last one.</summary>
@@ -51,6 +52,7 @@ public readonly unsafe ref struct ListEditor
             Packed.Append(element);
         else
             Chain.PushLast(element);
+        NoteGrowth();
     }
 
     /// <summary>Removes elements from the front, at most as many as there are.</summary>
@@ -61,6 +63,7 @@ public readonly unsafe ref struct ListEditor
             Packed.Delete(Listpack.HeadSize, (int)count);
         else
             Chain.RemoveFirst(count);
+        NoteShrinking();
     }
 
     /// <summary>Removes elements from the end, at most as many as there are.</summary>
@@ -73,6 +76,7 @@ public readonly unsafe ref struct ListEditor
             Packed.Delete(Listpack.Seek(Packed.Pack, (int)-count), (int)count);
         else
             Chain.RemoveLast(count);
+        NoteShrinking();
     }
 
     /// <summary>Puts another element in the place of the one with this number, which exists.</summary>
@@ -88,6 +92,8 @@ public readonly unsafe ref struct ListEditor
 
         var node = ListView.FindNode(Root, ref index);
         Chain.Replace(node, node.Seek((int)index), element);
+        NoteGrowth();
+        NoteShrinking();
     }
 
     /// <summary>Adds an element before the one with this number, which exists, or behind the last one.</summary>
@@ -109,6 +115,7 @@ public readonly unsafe ref struct ListEditor
 
         var node = ListView.FindNode(Root, ref index);
         Chain.Insert(node, node.Seek((int)index), element);
+        NoteGrowth();
     }
 
     /// <summary>Removes elements equal to one, at most <paramref name="count"/> of them, from the front or from the end. Returns how many.</summary>
@@ -116,7 +123,9 @@ public readonly unsafe ref struct ListEditor
     {
         _place.BeginChange();
         var element = Element.Canonical(bytes);
-        return IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count);
+        var removed = IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count);
+        NoteShrinking();
+        return removed;
     }
 
     /// <summary>
@@ -142,11 +151,26 @@ public readonly unsafe ref struct ListEditor
         if (entries.Length <= Limit.Length && count <= Limit.Count)
         {
             Chain.AddLast(entries, count, roomBefore: 0, roomBehind: 0);
-            return;
+        }
+        else
+        {
+            for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+                Chain.PushLast(Listpack.Get(pack, at));
         }
 
-        for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
-            Chain.PushLast(Listpack.Get(pack, at));
+        NoteGrowth();
+    }
+
+    private void NoteGrowth()
+    {
+        if (!IsPacked && !Root->IsQuicklist)
+            Root->IsQuicklist = !Root->FitsListpack(Limit.Count, Limit.ListpackLength);
+    }
+
+    private void NoteShrinking()
+    {
+        if (!IsPacked && Root->IsQuicklist)
+            Root->IsQuicklist = !Root->FitsListpack(Limit.Count / 2, Limit.ListpackLength / 2);
     }
 
     /// <summary>Whether the list is a listpack and stays one with an entry more of that size; otherwise it has become a chain.</summary>

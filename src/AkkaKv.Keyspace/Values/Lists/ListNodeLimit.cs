@@ -12,12 +12,15 @@ internal readonly struct ListNodeLimit(int setting)
     /// <summary>The most elements.</summary>
     public int Count => setting >= 0 ? Math.Max(setting, 1) : int.MaxValue;
 
+    /// <summary>The most bytes of a listpack in Redis.</summary>
+    public int ListpackLength => setting >= 0 ? SafetyLimit : SmallestLimit << (Math.Min(-setting, 5) - 1);
+
     /// <summary>The most bytes of entries. An element that has more by itself has a node of its own.</summary>
     public int Length
     {
         get
         {
-            var limit = setting >= 0 ? SafetyLimit : SmallestLimit << (Math.Min(-setting, 5) - 1);
+            var limit = ListpackLength;
             return Math.Min(limit, limit <= SafetyLimit ? SizeClasses.MaxSize : limit) - ListNode.HeadSize;
         }
     }

@@ -23,6 +23,8 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     public override ReadOnlySpan<byte> EncodingOf(Entry entry) => "quicklist"u8;
 
+    public override ReadOnlySpan<byte> Redis8EncodingOf(Entry entry) => !entry.IsCompact && RootOf(entry.Block)->IsQuicklist ? "quicklist"u8 : "listpack"u8;
+
     public override bool HoldsNothing(Database database, Entry entry) => database.ReadList(entry).Count == 0;
 
     public override bool CountsAsLazyFree(Database database, Entry entry)
@@ -87,7 +89,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     internal override void Expand(Database database, Entry entry)
     {
-        // Every list shows the same encoding.
+        // A list's encoding follows from its size.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
@@ -24,6 +25,9 @@ internal unsafe struct ListRoot
 
     /// <summary>While snapshots walk the list: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
     public uint SnapshotLink;
+
+    /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
+    public bool IsQuicklist;
 
     /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>. A node costs as much as one element: freeing it does not look at its elements.</summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
@@ -54,7 +58,20 @@ internal unsafe struct ListRoot
         }
 
         target->Count = source->Count;
+        target->IsQuicklist = source->IsQuicklist;
         target->Bytes = heap.UsedBytes - before;
+    }
+
+    /// <summary>Whether all elements fit into one listpack of at most so many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
+    public readonly bool FitsListpack(int count, int length)
+    {
+        // An entry has at least two bytes, so a long list needs no look at its nodes.
+        if (Count > count || Count > length / 2)
+            return false;
+        var left = (long)length - Listpack.EmptySize;
+        for (var node = First; !node.IsNull && left >= 0; node = node.Next)
+            left -= node.Length;
+        return left >= 0;
     }
 
     /// <summary>Puts a node behind the last one.</summary>

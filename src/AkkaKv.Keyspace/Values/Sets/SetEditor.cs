@@ -4,15 +4,17 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set to change. It is a set of integers until it has more than <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a member that is none. Then it is what Redis 7.0 calls a
-/// hashtable, which is compact here as well while it is small, as it is in later versions of Redis; beyond that it is a table for good.
+/// A set to change. It is a set of integers until it has more than <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a member that is none. In the second case it is a listpack
+/// up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond these limits it is a table for good.
 /// A set that lost its last member has to be removed by the caller.
 /// </summary>
 public readonly unsafe ref struct SetEditor
 {
-    // The limits of Redis 7.2, whose sets of strings begin as listpacks.
-    private const int MaxPackedCount = 128;
-    private const int MaxPackedLength = 64;
+    // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its head can count.
+    private const int PackedCountLimit = ushort.MaxValue - 1;
+
+    // Enough for the integers of a listpack at the default limits.
+    private const int StackPackMax = 2048;
 
     // An intset is one value: whatever set-max-intset-entries says, it must not outgrow the longest one.
     private const long MaxIntsetEntries = EntryBlock.MaxLength / (2 * sizeof(long));
@@ -35,6 +37,10 @@ public readonly unsafe ref struct SetEditor
     private ElementTable Members => new(&Root->Members, _place.Heap, _place.Hasher);
 
     private PackedEditor Packed => new(_place);
+
+    private long MaxPackedCount => Math.Min(_place.Limits.SetMaxListpackEntries, PackedCountLimit);
+
+    private long MaxPackedLength => _place.Limits.SetMaxListpackValue;
 
     /// <summary>Adds a member, which must not lie in this set. Returns whether it is new.</summary>
     public bool Add(ReadOnlySpan<byte> member)
@@ -96,14 +102,39 @@ public readonly unsafe ref struct SetEditor
     /// <summary>Makes room for so many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.</summary>
     public void Reserve(long count)
     {
-        if (count <= MaxPackedCount || View.Count > 0)
+        if (View.Count > 0)
             return;
         _place.BeginChange();
+        if (count <= MaxPackedCount)
+        {
+            if (View.IsIntset)
+                ConvertToPacked();
+            return;
+        }
+
         if (_place.Layout != ValueLayout.Structured)
             ConvertToTable();
         var before = _place.Heap.UsedBytes;
         Members.Table.Reserve(count);
         Root->Bytes += _place.Heap.UsedBytes - before;
+    }
+
+    /// <summary>Converts the set before so many members are added, as Redis 8 does: by their number, even if few of them turn out to be new.</summary>
+    /// <param name="count">How many will be added.</param>
+    /// <param name="first">The first of them, which decides about an empty set.</param>
+    public void Expect(long count, ReadOnlySpan<byte> first)
+    {
+        var staysIntset = View.IsIntset && count <= _place.Limits.SetMaxIntsetEntries;
+        if (View.Count == 0)
+        {
+            if (!staysIntset || !CanonicalInteger.TryParse(first, out _))
+                Reserve(count);
+        }
+        else if (View.IsIntset ? !staysIntset : View.IsCompact && count > MaxPackedCount)
+        {
+            _place.BeginChange();
+            ConvertToTable();
+        }
     }
 
     /// <summary>Makes a compact set of integers one that can hold any member.</summary>
@@ -122,7 +153,7 @@ public readonly unsafe ref struct SetEditor
         var size = Intset.SizeWith(_place.Bytes, integer);
         Intset.Insert(_place.Resize(size), ~found, integer);
         if (Intset.Count(_place.Bytes) > Math.Min(_place.Limits.SetMaxIntsetEntries, MaxIntsetEntries))
-            ConvertFromIntegers(longestMember: 0, added: 0);
+            ConvertToTable();
         return true;
     }
 
@@ -142,7 +173,7 @@ public readonly unsafe ref struct SetEditor
         if (SetView.Find(_place.Bytes, element) >= 0)
             return false;
         _place.BeginChange();
-        if (member.Length <= MaxPackedLength && Listpack.Count(_place.Bytes) < MaxPackedCount)
+        if (member.Length <= MaxPackedLength && Listpack.Count(_place.Bytes) < MaxPackedCount && Packed.HasRoomFor(ListpackEntry.Size(element)))
         {
             Packed.Append(element);
             return true;
@@ -181,10 +212,18 @@ public readonly unsafe ref struct SetEditor
 
     private void ConvertFromIntegers(int longestMember, int added)
     {
-        if (longestMember > MaxPackedLength || View.Count + added > MaxPackedCount)
+        if (View.Count + added > MaxPackedCount || Math.Max(longestMember, LongestInteger()) > MaxPackedLength)
             ConvertToTable();
         else
             ConvertToPacked();
+    }
+
+    /// <summary>The length of the longest member of an intset, which is its lowest or its highest.</summary>
+    private int LongestInteger()
+    {
+        var integers = _place.Bytes;
+        var count = Intset.Count(integers);
+        return count == 0 ? 0 : Math.Max(new Element(Intset.Get(integers, 0)).Length, new Element(Intset.Get(integers, count - 1)).Length);
     }
 
     private void ConvertToPacked()
@@ -192,7 +231,7 @@ public readonly unsafe ref struct SetEditor
         var size = Listpack.EmptySize;
         foreach (var member in View)
             size += ListpackEntry.Size(member);
-        Span<byte> pack = stackalloc byte[size];
+        Span<byte> pack = size <= StackPackMax ? stackalloc byte[size] : new byte[size];
         Listpack.Initialize(pack);
         foreach (var member in View)
             Listpack.Append(pack, member);

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>The operations of sets. Redis 7.0 has no compact set of strings, so one is shown and saved as a hash table.</summary>
+/// <summary>The operations of sets. Redis 7.0 has no compact set of strings, so one is saved as a hash table, and shown as one at that version.</summary>
 internal sealed unsafe class SetOperations : TableOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Set;
@@ -18,6 +18,8 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
     protected override ReadOnlySpan<byte> AddCommand => "SADD"u8;
 
     public override ReadOnlySpan<byte> EncodingOf(Entry entry) => entry.IsIntset ? "intset"u8 : "hashtable"u8;
+
+    public override ReadOnlySpan<byte> Redis8EncodingOf(Entry entry) => entry.IsCompact && !entry.IsIntset ? "listpack"u8 : EncodingOf(entry);
 
     public override bool HoldsNothing(Database database, Entry entry) => database.ReadSet(entry).Count == 0;
 

@@ -8,17 +8,18 @@ internal sealed class StringOperations : TypeOperations
     // Up to here Redis allocates a string together with its object's header.
     private const int EmbeddedLengthMax = 44;
 
+    // Redis 8 puts the key into the same 64 bytes.
+    private const int EmbeddedWithKeyLengthMax = 41;
+
     public override DataType Type => DataType.String;
 
     public override ReadOnlySpan<byte> Name => "string"u8;
 
     internal override uint RedisNumber => 0;
 
-    public override ReadOnlySpan<byte> EncodingOf(Entry entry) =>
-        entry.Form == StringForm.Raw ? "raw"u8
-        : entry.Form == StringForm.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
-        : entry.StringValue.Length <= EmbeddedLengthMax ? "embstr"u8
-        : "raw"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => EncodingOf(entry, EmbeddedLengthMax);
+
+    public override ReadOnlySpan<byte> Redis8EncodingOf(Entry entry) => EncodingOf(entry, EmbeddedWithKeyLengthMax - entry.Key.Length);
 
     public override bool HoldsNothing(Database database, Entry entry) => false;
 
@@ -50,4 +51,10 @@ internal sealed class StringOperations : TypeOperations
         command.Argument("PXAT"u8);
         command.Argument(entry.ExpireAtMs);
     }
+
+    private static ReadOnlySpan<byte> EncodingOf(Entry entry, int embeddedLengthMax) =>
+        entry.Form == StringForm.Raw ? "raw"u8
+        : entry.Form == StringForm.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
+        : entry.StringValue.Length <= embeddedLengthMax ? "embstr"u8
+        : "raw"u8;
 }

@@ -26,6 +26,9 @@ public abstract class TypeOperations
     /// <summary>What OBJECT ENCODING answers: the encoding that Redis 7.0 would have chosen.</summary>
     public abstract ReadOnlySpan<byte> EncodingOf(Entry entry);
 
+    /// <summary>What OBJECT ENCODING answers in Redis 8.8.</summary>
+    public virtual ReadOnlySpan<byte> Redis8EncodingOf(Entry entry) => EncodingOf(entry);
+
     /// <summary>Whether the value is empty and keys of this type vanish with their last element.</summary>
     public abstract bool HoldsNothing(Database database, Entry entry);
 
