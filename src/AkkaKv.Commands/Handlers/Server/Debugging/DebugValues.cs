@@ -35,8 +35,8 @@ internal static class DebugValues
         long idle = AccessClock.IdleSeconds(entry.AccessClock, context.NowMs);
         string line = string.Create(
             CultureInfo.InvariantCulture,
-            $"Value at:0x0 refcount:1 encoding:{Encoding.ASCII.GetString(ObjectCommands.EncodingOf(entry))} serializedlength:{DumpPayload.SizeOf(entry, compress: true, context.Store.Limits)} lru:{entry.AccessClock} lru_seconds_idle:{idle}");
-        if (entry.Type == DataType.List)
+            $"Value at:0x0 refcount:1 encoding:{Encoding.ASCII.GetString(ObjectCommands.EncodingOf(context, entry))} serializedlength:{DumpPayload.SizeOf(entry, compress: true, context.Store.Limits)} lru:{entry.AccessClock} lru_seconds_idle:{idle}");
+        if (ObjectCommands.EncodingOf(context, entry).SequenceEqual("quicklist"u8))
         {
             line += DescribeNodes(context, entry);
         }
