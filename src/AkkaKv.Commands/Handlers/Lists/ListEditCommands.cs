@@ -9,6 +9,9 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>LSET, LINSERT, LREM and LTRIM.</summary>
 internal static class ListEditCommands
 {
+    /// <summary>Redis 8's error for the lowest integer, where the sign gives a direction.</summary>
+    public static ReadOnlySpan<byte> NotNegatable => "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8;
+
     /// <summary>LSET key index element.</summary>
     public static void Set(CommandContext context)
     {
@@ -84,7 +87,19 @@ internal static class ListEditCommands
     public static void Remove(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryReadInteger(2, out long count) || !context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryReadInteger(2, out long count))
+        {
+            return;
+        }
+
+        // Redis 8 refuses the one count that it cannot negate. A replica must still execute it for an older master.
+        if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
+        {
+            context.Reply.Error(NotNegatable);
+            return;
+        }
+
+        if (!context.TryWrite(key, DataType.List, out Entry entry))
         {
             return;
         }

@@ -91,6 +91,12 @@ internal static class PositionCommand
                     return false;
                 }
 
+                if (rank == long.MinValue && context.Settings.RepliesAsRedis8)
+                {
+                    context.Reply.Error(ListEditCommands.NotNegatable);
+                    return false;
+                }
+
                 if (rank == 0)
                 {
                     context.Reply.Error(

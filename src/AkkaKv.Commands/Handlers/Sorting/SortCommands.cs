@@ -68,6 +68,8 @@ internal static class SortCommands
             return true;
         }
 
+        // Redis 8 refuses empty weights and leading blanks. A replica must still sort whatever an older master has sorted.
+        bool isStrict = context.Settings.RepliesAsRedis8 && !context.IsReplicated;
         bool allAreNumbers = true;
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         for (int i = 0; i < items.Length; i++)
@@ -89,7 +91,7 @@ internal static class SortCommands
                 continue;
             }
 
-            allAreNumbers &= DoubleReader.TryParseWeight(weight, out double score);
+            allAreNumbers &= isStrict ? DoubleReader.TryParse(weight, out double score) : DoubleReader.TryParseWeight(weight, out score);
             items[i] = items[i] with { Score = score };
         }
 
