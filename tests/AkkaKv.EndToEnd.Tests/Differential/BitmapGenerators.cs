@@ -18,6 +18,22 @@ internal static class BitmapGenerators
         pool => [pool.Word("BITFIELD_RO"), pool.Key(), .. Operations(pool, readOnly: pool.Chance(80))],
     ];
 
+    /// <summary>The operations that Redis 8.8 has beyond 7.0, and values to work on.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Redis8 =
+    [
+        NewerOperation,
+        NewerOperation,
+        NewerOperation,
+        pool => [pool.Word("SET"), pool.Key(), pool.Binary(pool.Chance(95) ? pool.Random.Next(200) : pool.Random.Next(16_000, 40_000))],
+        pool => pool.Chance(70) ? [pool.Word("DEL"), pool.Key()] : pool.Chance(50) ? [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()] : [pool.Word("RPUSH"), pool.Key(), pool.Value()],
+    ];
+
+    /// <summary>The form that only Valkey has.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey = [pool => [pool.Word("BITCOUNT"), pool.Key(), pool.Number(-80, 80)]];
+
+    private static IEnumerable<byte[]> NewerOperation(ArgumentPool pool) =>
+        [pool.Word("BITOP"), pool.Word(pool.Pick<string>("DIFF", "DIFF1", "ANDOR", "ONE")), pool.Key(), .. StringGenerators.Several(pool, pool.Key)];
+
     private static byte[] Bit(ArgumentPool pool) =>
         ArgumentPool.Bytes(pool.Chance(95) ? pool.Pick<string>("0", "1") : pool.Pick<string>("2", "-1", "x", ""));
 

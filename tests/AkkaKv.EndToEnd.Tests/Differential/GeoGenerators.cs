@@ -31,6 +31,29 @@ internal static class GeoGenerators
         pool => pool.Chance(30) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("DEL"), pool.Key()],
     ];
 
+    /// <summary>The searches that only Valkey has, and positions to find. None has WITHCOORD, for which Valkey keeps the digits of Redis 7.0.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey =
+    [
+        pool => [pool.Word("GEOADD"), pool.Key(), .. Positions(pool, pool.Random.Next(1, 6))],
+        pool => [pool.Word("GEOADD"), pool.Key(), .. Positions(pool, pool.Chance(40) ? 150 : 20)],
+        pool => [pool.Word("GEOSEARCH"), pool.Key(), .. Polygon(pool), pool.Word(pool.Pick<string>("WITHDIST", "WITHHASH", "ASC", "DESC")), .. CountWords(pool)],
+        pool => [pool.Word("GEOSEARCH"), pool.Key(), .. Polygon(pool), .. pool.Chance(80) ? [] : pool.Pick(From(pool), By(pool), Polygon(pool))],
+        pool => [pool.Word("GEOSEARCHSTORE"), pool.Key(), pool.Key(), .. Polygon(pool), .. StoreWords(pool)],
+    ];
+
+    private static IEnumerable<byte[]> Polygon(ArgumentPool pool)
+    {
+        int count = pool.Random.Next(3, 8);
+        (double longitude, double latitude, double size) = pool.Chance(40) ? (12, 12, 3) : (pool.Random.Next(-120, 120), pool.Random.Next(-20, 20), pool.Random.Next(1, 60));
+        yield return pool.Word("BYPOLYGON");
+        yield return pool.Chance(95) ? ArgumentPool.Bytes(count.ToString(CultureInfo.InvariantCulture)) : pool.Number(-1, 9);
+        for (int i = 0; i < count * 2; i++)
+        {
+            double degrees = (i % 2 == 0 ? longitude : latitude) + ((pool.Random.NextDouble() * 2 - 1) * size);
+            yield return ArgumentPool.Bytes(degrees.ToString("R", CultureInfo.InvariantCulture));
+        }
+    }
+
     private static byte[] Degrees(ArgumentPool pool, double limit) => ArgumentPool.Bytes(pool.Random.Next(20) switch
     {
         0 => pool.Chance(30) ? pool.Pick<string>(Wrong) : pool.Pick<string>(Corners),

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Draws commands on HyperLogLogs, and a few that damage their values.</summary>
 internal static class HyperLogLogGenerators
 {
-    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
+    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Harmless =
     [
         pool => [pool.Word("PFADD"), pool.Key(), .. Elements(pool, 6)],
         pool => [pool.Word("PFADD"), pool.Key(), .. Elements(pool, 6)],
@@ -22,9 +22,32 @@ internal static class HyperLogLogGenerators
         pool => [pool.Word("OBJECT"), pool.Word("ENCODING"), pool.Key()],
         pool => [pool.Word("DEL"), pool.Key()],
         pool => pool.Chance(50) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("COPY"), pool.Key(), pool.Key()],
+    ];
+
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
+    [
+        .. Harmless,
         pool => [pool.Word("SET"), pool.Key(), Imitation(pool)],
         pool => pool.Chance(30) ? [pool.Word("SETRANGE"), pool.Key(), pool.Number(0, 16), pool.Binary(1)] : [pool.Word("DEL"), pool.Key()],
     ];
+
+    /// <summary>
+    /// For runs that replay the replication stream. A PFADD that finds damage after some of its elements keeps these and propagates nothing, in Redis as here, so
+    /// a damaged value gets one element at a time.
+    /// </summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
+    [
+        .. Harmless,
+        pool => [pool.Word("SET"), Damaged, Imitation(pool)],
+        pool => [pool.Word("PFADD"), Damaged, pool.Number(0, 1000)],
+        pool => [pool.Word("PFCOUNT"), Damaged, .. pool.Chance(50) ? [pool.Key()] : Array.Empty<byte[]>()],
+        pool => [pool.Word("PFMERGE"), pool.Key(), Damaged],
+    ];
+
+    private static byte[] Damaged => ArgumentPool.Bytes("damaged");
+
+    /// <summary>Whether the command must not get another element.</summary>
+    public static bool IsFragile(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().SequenceEqual(Damaged);
 
     private static IEnumerable<byte[]> Elements(ArgumentPool pool, int most)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Table;
 using AkkaKv.Tests.Commands;
 
@@ -16,11 +17,12 @@ internal static class OddArgumentGenerators
         CommandGroup.Bitmap,
     ];
 
-    /// <summary>What depends on the time, on chance or on the order of a table, what would wait, and what Redis 7.0 does not have.</summary>
+    /// <summary>What depends on the time, on chance or on the order of a table, and what would wait.</summary>
     private static readonly string[] Excluded =
     [
         "set", "setex", "psetex", "getex", "spop", "hscan", "sscan", "zscan", "blmove", "blmpop", "blpop", "brpop", "brpoplpush", "bzmpop", "bzpopmax", "bzpopmin", "pfdebug", "pfselftest",
-        "xread", "xreadgroup", "xclaim", "xautoclaim", "xpending", "xinfo", "xgroup",
+        "xread", "xreadgroup", "xclaim", "xautoclaim", "xpending", "xinfo", "xgroup", "msetex", "increx", "hsetex", "hgetex", "hexpire", "hpexpire", "hexpireat", "hpexpireat", "httl",
+        "hpttl", "hexpiretime", "hpexpiretime",
     ];
 
     private static readonly string[] Odd =
@@ -36,21 +38,27 @@ internal static class OddArgumentGenerators
         "WITHDIST", "WITHHASH", "MAXLEN", "MINID", "NOMKSTREAM", "RANK", "IDX", "LEN", "BYTE", "BIT", "OVERFLOW", "GET", "SET", "SUM", "MIN", "MAX", "LEFT", "RIGHT", "km", "FROMMEMBER",
     ];
 
-    private static readonly string[][] Requests =
-    [
-        .. ServedCommandSamples.All
-            .Where(sample => CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(sample.Row)) is { } row
-                && Groups.Contains(row.Group) && !row.Since.StartsWith("7.4", StringComparison.Ordinal) && !Excluded.Contains(sample.Row.Split('|')[0]))
-            .SelectMany(sample => (string[])[sample.Request, .. sample.Before])
-            .Select(request => request.Split(' '))
-            .Where(request => !Excluded.Contains(request[0], StringComparer.OrdinalIgnoreCase)),
-    ];
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All = Of(RedisVersion.Redis70, Groups);
 
-    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All = [pool => pool.Pick<string[]>(Requests).Select(ArgumentPool.Bytes), WithOddity, WithOddity, WithOddity];
-
-    private static IEnumerable<byte[]> WithOddity(ArgumentPool pool)
+    /// <summary>Draws from the samples of these groups that Redis knows at that version.</summary>
+    public static Func<ArgumentPool, IEnumerable<byte[]>>[] Of(RedisVersion version, params CommandGroup[] groups)
     {
-        List<string> request = [.. pool.Pick<string[]>(Requests)];
+        string[][] requests =
+        [
+            .. ServedCommandSamples.All
+                .Where(sample => CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(sample.Row)) is { } row
+                    && groups.Contains(row.Group) && !PeerSyntax.IsNewer(row.Since, version) && !Excluded.Contains(sample.Row.Split('|')[0]))
+                .SelectMany(sample => (string[])[sample.Request, .. sample.Before])
+                .Select(request => request.Split(' '))
+                .Where(request => !Excluded.Contains(request[0], StringComparer.OrdinalIgnoreCase) && PeerSyntax.IsKnown(version, request)),
+        ];
+        Func<ArgumentPool, IEnumerable<byte[]>> withOddity = pool => WithOddity(pool, requests);
+        return [pool => pool.Pick<string[]>(requests).Select(ArgumentPool.Bytes), withOddity, withOddity, withOddity];
+    }
+
+    private static IEnumerable<byte[]> WithOddity(ArgumentPool pool, string[][] requests)
+    {
+        List<string> request = [.. pool.Pick<string[]>(requests)];
         int place = pool.Random.Next(1, request.Count + 1);
         switch (pool.Random.Next(8))
         {

@@ -44,10 +44,15 @@ internal static class ReplyComparison
 
     public static bool Same(Request request, byte[] expected, byte[] actual) => expected.AsSpan().SequenceEqual(actual)
         || (IsUnsortedSet(request) && expected[0] == '*' && actual[0] == '*' && SameUnsorted(request, Read(expected), Read(actual)))
+        || (OmitsValues(request) && expected[0] == '*' && actual[0] == '*' && SameScan(Read(expected), Read(actual)))
         || (Approximate.TryGetValue(request.Name, out Func<RespValue, RespValue, bool>? same)
             && expected[0] == actual[0]
             && expected[0] is (byte)'*' or (byte)':' or (byte)'$' or (byte)'%' or (byte)'~'
             && same(Read(expected), Read(actual)));
+
+    /// <summary>HSCAN … NOVALUES and ZSCAN … NOSCORES, whose replies are no pairs.</summary>
+    private static bool OmitsValues(Request request) => request.Name is "HSCAN" or "ZSCAN"
+        && request.Arguments.Skip(3).Any(word => Ascii.EqualsIgnoreCase(word, "NOVALUES"u8) || Ascii.EqualsIgnoreCase(word, "NOSCORES"u8));
 
     /// <summary>SORT … BY nosort of a set, whose name begins with one of two letters: its members come in the order of a hash table.</summary>
     private static bool IsUnsortedSet(Request request) => request.Name is "SORT" or "SORT_RO"

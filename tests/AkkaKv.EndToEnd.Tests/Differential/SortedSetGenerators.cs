@@ -68,6 +68,23 @@ internal static class SortedSetGenerators
         pool => pool.Chance(50) ? [pool.Word("RENAME"), pool.Key(), pool.Key()] : [pool.Word("MOVE"), pool.Key(), pool.Number(0, 4)],
     ];
 
+    /// <summary>The options that Redis 8.8 has beyond 7.0.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Redis8 =
+    [
+        pool => [pool.Word(pool.Pick<string>("ZRANK", "ZREVRANK")), pool.Key(), Member(pool), pool.Word("WITHSCORE")],
+        pool => [pool.Word(pool.Pick<string>("ZUNION", "ZINTER")), .. Keys(pool), .. CountWords(pool), .. WithScores(pool)],
+        pool => [pool.Word(pool.Pick<string>("ZUNIONSTORE", "ZINTERSTORE")), pool.Key(), .. Keys(pool), .. CountWords(pool)],
+        pool => [pool.Word(pool.Pick<string>("ZUNIONSTORE", "ZINTERSTORE")), pool.Key(), .. Keys(pool), .. CountWords(pool)],
+        pool => [pool.Word("HSET"), pool.Key(), .. StringGenerators.Several(pool, () => Name(pool), () => Name(pool))],
+        pool => [pool.Word(pool.Pick<string>("HSCAN", "HSCAN", "ZSCAN", "SSCAN")), pool.Key(), .. ScanWords(pool), pool.Word("NOVALUES")],
+    ];
+
+    /// <summary>The option that only Valkey has.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey =
+    [
+        pool => [pool.Word("ZSCAN"), pool.Key(), .. ScanWords(pool), pool.Word("NOSCORES")],
+    ];
+
     /// <summary>Whether a command fills one of the keys whose members have one score: with several Redis answers ranges of members by chance.</summary>
     public static bool MustKeepOneScore(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().StartsWith("lex"u8);
 
@@ -219,6 +236,12 @@ internal static class SortedSetGenerators
         {
             yield return pool.Word("WITHSCORES");
         }
+    }
+
+    private static IEnumerable<byte[]> CountWords(ArgumentPool pool)
+    {
+        byte[][] count = [pool.Word("AGGREGATE"), pool.Word("COUNT")];
+        return pool.Chance(80) ? [.. AggregateWords(pool, withScores: false), .. count] : [.. count, .. AggregateWords(pool, withScores: false)];
     }
 
     private static IEnumerable<byte[]> RandomWords(ArgumentPool pool)

@@ -1,0 +1,124 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Table;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>Random commands on lists, sets, sorted sets, positions, bitmaps and HyperLogLogs against Redis 8.8 and Valkey.</summary>
+public sealed class NewerValueDifferentialTests
+{
+    private const int CommandsPerSeed = 400;
+
+    private static readonly string[][] Readers = [["GET"], ["LRANGE", "0", "-1"], ["SMEMBERS"], ["ZRANGE", "0", "-1", "WITHSCORES"]];
+
+    private static readonly Dictionary<string, Func<ArgumentPool, IEnumerable<byte[]>>[]> Commands = new()
+    {
+        ["lists"] = ListGenerators.All,
+        ["sets"] = SetGenerators.All,
+        ["sorted sets"] = [.. SortedSetGenerators.All, .. SortedSetGenerators.Redis8],
+        ["positions"] = GeoGenerators.All,
+        ["bitmaps"] = [.. BitmapGenerators.All, .. BitmapGenerators.Redis8],
+        ["HyperLogLogs"] = HyperLogLogGenerators.Replayable,
+        ["SORT"] = SortGenerators.All,
+        ["odd arguments"] = OddArgumentGenerators.Of(
+            RedisVersion.Redis88, CommandGroup.List, CommandGroup.Set, CommandGroup.SortedSet, CommandGroup.Geo, CommandGroup.Bitmap, CommandGroup.HyperLogLog),
+    };
+
+    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoGenerators.Valkey, .. SortedSetGenerators.Valkey, .. BitmapGenerators.Valkey];
+
+    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+
+    public static TheoryData<string, int, int> GroupsAndSeeds
+    {
+        get
+        {
+            TheoryData<string, int, int> rows = [];
+            foreach (string group in Commands.Keys)
+            {
+                foreach (object[] seed in (IEnumerable<object[]>)Seeds)
+                {
+                    rows.Add(group, (int)seed[0], (int)seed[1]);
+                }
+            }
+
+            return rows;
+        }
+    }
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(GroupsAndSeeds))]
+    public void Replies_and_data_are_those_of_redis_8(string group, int seed, int respVersion) =>
+        DifferentialTest.Run(Peer.Redis88, seed, respVersion, CommandsPerSeed, Commands[group], Readers);
+
+    [RequiresProgramTheory(Peer.ValkeyServer)]
+    [MemberData(nameof(Seeds))]
+    public void The_options_that_only_valkey_has_work_as_there(int seed, int respVersion) =>
+        DifferentialTest.Run(
+            Peer.Valkey, seed, respVersion, CommandsPerSeed, [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
+
+    [RequiresProgram(Peer.Redis70Server)]
+    public void Redis_7_executes_what_the_newer_options_propagate_and_ends_with_the_same_data()
+    {
+        using RealRedis redis = new();
+        using RawConnection connection = redis.Connect();
+        using EngineUnderTest engine = new();
+        Request digest = Request.Of("DEBUG", "DIGEST");
+        CommandGenerator generator = new(1, [.. ValkeyOptions, .. SortedSetGenerators.Redis8, .. BitmapGenerators.Redis8], Peer.Valkey);
+        foreach (Request request in generator.Steps(3000).SelectMany(step => step.Requests))
+        {
+            engine.Execute(request);
+        }
+
+        // A result of several batches, in which the first scores are -0.
+        engine.Execute(Request.Of(["SADD", "many", .. Enumerable.Range(0, 1100).Select(number => $"m{number}")]));
+        engine.Execute(Request.Of("ZUNIONSTORE", "zeros", "1", "many", "WEIGHTS", "-0", "AGGREGATE", "COUNT"));
+        foreach (Request[] commands in engine.Propagated().Chunk(100))
+        {
+            Assert.DoesNotContain(connection.Execute([.. commands]), reply => reply[0] == '-');
+        }
+
+        Assert.Equal(engine.Execute(digest), connection.Execute([digest])[0]);
+    }
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void Doubles_have_the_digits_of_redis_8_in_replies_scripts_and_digests()
+    {
+        const string Script = "local n = tonumber(ARGV[1]) return {redis.call('ECHO', n), {double = n}, redis.call('ZSCORE', 'z', ARGV[1])}";
+        Random random = new(1);
+        string[] numbers =
+        [
+            .. Enumerable.Range(0, 1000 * DifferentialTest.RoundsOr(5))
+                .Select(i => (i % 4) switch
+                {
+                    0 => BitConverter.Int64BitsToDouble(random.NextInt64()),
+                    1 => Math.ScaleB(random.Next(-3, 4), random.Next(-1074, 1020)),
+                    2 => random.Next(-99_999, 99_999) * Math.Pow(10, random.Next(-12, 25)),
+                    _ => random.NextDouble() * Math.Pow(10, random.Next(-8, 22)),
+                })
+                .Where(double.IsFinite)
+                .Select(number => number.ToString("R", CultureInfo.InvariantCulture)),
+        ];
+        using RealRedis redis = new(Peer.Redis88);
+        using DifferentialRun run = new(redis, respVersion: 3, ["ZRANGE", "0", "-1", "WITHSCORES"]);
+        IEnumerable<Request> requests = numbers.Select(number => Request.Of("ZADD", "z", number, number))
+            .Concat(numbers.Take(300).Concat(["inf", "-inf", "nan", "1e23"]).Select(number => Request.Of("EVAL", Script, "0", number)));
+        string? difference = run.Difference([new Step([.. requests])]);
+        Assert.True(difference is null, difference);
+    }
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public void The_simd_switch_of_pfdebug_is_answered_as_by_redis_8()
+    {
+        using RealRedis redis = new(Peer.Redis88);
+        using RawConnection connection = redis.Connect();
+        using EngineUnderTest engine = new(RedisVersion.Redis88);
+
+        // The bad word comes last, because Redis sends a second reply after its error.
+        foreach (Request request in ((string[])["OFF", "on", "bogus"]).Select(word => Request.Of("PFDEBUG", "SIMD", word)))
+        {
+            Assert.Equal(Encoding.ASCII.GetString(connection.Execute([request])[0]), Encoding.ASCII.GetString(engine.Execute(request)));
+        }
+    }
+}

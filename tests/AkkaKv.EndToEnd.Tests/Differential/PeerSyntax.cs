@@ -1,0 +1,53 @@
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Table;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>We serve the commands and options of all peers, so a request that one of them does not know cannot be compared with it.</summary>
+internal static class PeerSyntax
+{
+    /// <summary>Whether Redis has the request's command and options at that version, by the versions that the command table names.</summary>
+    public static bool IsKnown(RedisVersion version, string[] request)
+    {
+        CommandRow? row = CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(request[0].ToLowerInvariant()));
+        return row is not null && !IsNewer(row.Since, version)
+            && !NewerTokens(row.Arguments, version).Intersect(request.Skip(1), StringComparer.OrdinalIgnoreCase).Any();
+    }
+
+    /// <summary>Whether something that exists since <paramref name="since"/> is missing at that version.</summary>
+    public static bool IsNewer(string since, RedisVersion version) => Version.TryParse(since, out Version? first) && first > Version.Parse(version.Number());
+
+    /// <summary>Changes a command that a random mistake has turned into the syntax of another peer, or that meets a defect of this one.</summary>
+    public static void Adapt(Peer peer, List<byte[]> arguments)
+    {
+        string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
+        if (name is "ZRANK" or "ZREVRANK" && arguments.Count > 3 && peer == Peer.Redis70)
+        {
+            // Redis 7.0 refuses this by its arity, which also aborts a transaction.
+            arguments.RemoveRange(3, arguments.Count - 3);
+        }
+        else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == Peer.Valkey))
+        {
+            // Only Valkey takes a start without an end, and it has another error than Redis for a bad one.
+            arguments.Add("-1"u8.ToArray());
+        }
+        else if (name == "LSET" && arguments.Count > 2 && peer != Peer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index) && index != (int)index)
+        {
+            // The newer peers cut the index to 32 bits and overwrite another element. We refuse it as out of range.
+            arguments[2] = "2147483647"u8.ToArray();
+        }
+        else if (peer == Peer.Valkey && (name.StartsWith("GEO", StringComparison.Ordinal) || name == "ZADD"))
+        {
+            // Valkey reads no hexadecimal doubles.
+            arguments.RemoveAll(argument => argument.AsSpan().StartsWith("0x"u8));
+        }
+    }
+
+    private static IEnumerable<string> NewerTokens(IEnumerable<CommandArgument> arguments, RedisVersion version) =>
+        arguments.SelectMany(argument => IsNewer(argument.Since, version) ? Tokens(argument) : NewerTokens(argument.Parts, version));
+
+    private static IEnumerable<string> Tokens(CommandArgument argument) => argument.Token is { } token ? [token] : argument.Parts.SelectMany(Tokens);
+}
