@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -9,6 +10,12 @@ public sealed class CommandTableDifferentialTests
 {
     /// <summary>What COMMAND DOCS says in words of our own, or not at all: texts are nobody's interface.</summary>
     private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "subcommands"];
+
+    /// <summary>Commands in which an argument that Redis 7.0 requires has become optional.</summary>
+    private static readonly string[] Relaxed = ["bitcount", "geosearch", "geosearchstore"];
+
+    /// <summary>Commands whose fixed arity has become a minimum, because they have a newer option.</summary>
+    private static readonly string[] Extended = ["zrank", "zrevrank"];
 
     [RequiresProgram("redis-server")]
     public void Every_command_of_redis_server_is_known_by_its_arity_first_key_and_last_key()
@@ -26,8 +33,9 @@ public sealed class CommandTableDifferentialTests
             {
                 wrong.Add(name.Text + " is unknown");
             }
-            else if (!theirs.Items.Take(6).Where((_, i) => i != 2).Select(item => item.ToString()).SequenceEqual(
-                ours.Items.Take(6).Where((_, i) => i != 2).Select(item => item.ToString())))
+            else if (ours[1].Integer != (Extended.Contains(name.Text) ? -theirs[1].Integer : theirs[1].Integer)
+                || !theirs.Items.Take(6).Where((_, i) => i is not (1 or 2)).Select(item => item.ToString()).SequenceEqual(
+                    ours.Items.Take(6).Where((_, i) => i is not (1 or 2)).Select(item => item.ToString())))
             {
                 wrong.Add($"{name.Text}: {string.Join(' ', theirs.Items.Take(6))} is {string.Join(' ', ours.Items.Take(6))} here");
             }
@@ -57,7 +65,7 @@ public sealed class CommandTableDifferentialTests
         Dictionary<string, string> theirs = Arguments(connection.Ask("COMMAND", "DOCS"));
         Dictionary<string, string> ours = Arguments(node.Do("COMMAND", "DOCS"));
         Assert.True(theirs.Count > 250, $"only {theirs.Count} commands have arguments");
-        Assert.Empty(theirs.Where(pair => ours.TryGetValue(pair.Key, out string? own) && own != pair.Value)
+        Assert.Empty(theirs.Where(pair => !Relaxed.Contains(pair.Key) && ours.TryGetValue(pair.Key, out string? own) && own != pair.Value)
             .Select(pair => $"{pair.Key}: {pair.Value} is {ours[pair.Key]} here"));
         Assert.Empty(theirs.Keys.Except(ours.Keys));
     }
@@ -76,6 +84,13 @@ public sealed class CommandTableDifferentialTests
         return found;
     }
 
+    /// <summary>A description as text, without the arguments that are marked as newer than Redis 7.0.</summary>
+    private static string WithoutNewer(RespValue value) =>
+        value.Kind == RespKind.Array ? $"[{string.Join(", ", value.Items.Where(item => !IsNewer(item)).Select(WithoutNewer))}]" : value.ToString();
+
+    private static bool IsNewer(RespValue argument) => argument.Kind == RespKind.Array
+        && argument.Items.Chunk(2).Any(fact => fact is [{ Kind: RespKind.Bulk, Text: "since" }, var since] && PeerSyntax.IsNewer(since.Text, RedisVersion.Redis70));
+
     private static void Add(RespValue docs, Dictionary<string, string> found)
     {
         for (int i = 0; i < docs.Items.Count; i += 2)
@@ -86,7 +101,7 @@ public sealed class CommandTableDifferentialTests
                 string fact = facts[k].Text;
                 if (fact == "arguments")
                 {
-                    found.Add(docs[i].Text, facts[k + 1].ToString());
+                    found.Add(docs[i].Text, WithoutNewer(facts[k + 1]));
                 }
                 else
                 {
