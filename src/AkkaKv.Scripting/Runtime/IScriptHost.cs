@@ -8,6 +8,9 @@ public interface IScriptHost
     /// <summary>What <c>os.clock</c> returns: seconds on a monotonic clock. A host without a clock has 0.</summary>
     double ClockSeconds => 0;
 
+    /// <summary>Whether numbers reach commands in their shortest form, as since Redis 7.2, instead of with 17 digits.</summary>
+    bool ShortestDoubles => false;
+
     /// <summary>
     /// Runs a command. Returns its reply as it would go over the wire, a refusal as an error reply; valid until the next call. <paramref name="request"/> is not kept.
     /// </summary>

@@ -47,7 +47,7 @@ public sealed class CommandTableTests
     [InlineData("set", "<key> <value> [NX | XX | IFEQ <ifeq-value> | IFNE <ifne-value> | IFDEQ <ifdeq-digest> | IFDNE <ifdne-digest>] [GET] "
         + "[EX <seconds> | PX <milliseconds> | EXAT <unix-time-seconds> | PXAT <unix-time-milliseconds> | KEEPTTL]")]
     [InlineData("xread", "[COUNT <count>] [BLOCK <milliseconds>] STREAMS <key> ... <id> ...")]
-    [InlineData("geosearch", "<key> (FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>) (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI)) "
+    [InlineData("geosearch", "<key> [FROMMEMBER <member> | FROMLONLAT <longitude> <latitude>] (BYRADIUS <radius> (M | KM | FT | MI) | BYBOX <width> <height> (M | KM | FT | MI) | BYPOLYGON <num_vertices> <longitude> <latitude> ...) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
     [InlineData("client|setinfo", "(LIB-NAME <libname> | LIB-VER <libver>)")]
     public void Arguments_are_shown_as_people_write_them(string name, string usage) =>
