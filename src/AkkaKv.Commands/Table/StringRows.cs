@@ -173,7 +173,7 @@ internal static class StringRows
             Syntax = "key_value{key.key value}+",
             Complexity = "O(N)",
         },
-        new("msetex", -4, "8.4.0", Write | DenyOom, ManyKeysCommands.MultiSetWithExpiry)
+        new("msetex", -4, "8.4.0", Write | DenyOom | MovableKeys, ManyKeysCommands.MultiSetWithExpiry)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Counted("OW update", 1, numberIndex: 0, firstKey: 1, step: 2)],
