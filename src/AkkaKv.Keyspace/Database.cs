@@ -3,6 +3,7 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
@@ -70,7 +71,7 @@ public sealed class Database
     public long TableMemory => Contents.Table.ArrayBytes;
 
     /// <summary>Bytes of the index of expiries.</summary>
-    public long ExpiryMemory => Contents.Expiry.Bytes + Contents.ExpiringHashes.Bytes;
+    public long ExpiryMemory => Contents.Expiry.Bytes + Contents.ExpiringHashes.Bytes + Contents.ExpiringProducers.Bytes;
 
     /// <summary>Blocks that <see cref="Compact"/> has moved.</summary>
     public long CompactionMoves => _compaction.Moved;
@@ -606,11 +607,13 @@ public sealed class Database
         Table.Remove(hash, slot);
     }
 
-    /// <summary>A hash of which fields expire has come to its key.</summary>
+    /// <summary>A hash of which fields expire, or a stream with idempotent ids, has come to its key.</summary>
     private void NoteExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)
             Contents.ExpiringHashes.Set(entry.Key, new HashView(entry, Contents.Hasher).NextFieldExpiryMs);
+        else if (ProducersRoot.HasProducers(entry))
+            Contents.ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
     }
 
     /// <summary>To be called before an entry loses its key.</summary>
@@ -618,5 +621,7 @@ public sealed class Database
     {
         if (entry.HasExpiringFields)
             Contents.ExpiringHashes.Remove(entry.Key);
+        else if (ProducersRoot.HasProducers(entry))
+            Contents.ExpiringProducers.Remove(entry.Key);
     }
 }

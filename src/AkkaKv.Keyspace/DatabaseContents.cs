@@ -26,6 +26,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         Table = new HashTable(_root, Heap, hasher);
         Expiry = new ExpiryIndex(Heap);
         ExpiringHashes = new ExpiringHashes(Heap, hasher);
+        ExpiringProducers = new ExpiringHashes(Heap, hasher);
         Marks = new SnapshotMarks(Heap, hasher);
         Reclaimer = new Reclaimer(Heap);
     }
@@ -48,6 +49,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     /// <summary>The hashes of which some fields expire.</summary>
     public ExpiringHashes ExpiringHashes { get; }
+
+    /// <summary>The streams that have idempotent ids, in the order in which these expire.</summary>
+    public ExpiringHashes ExpiringProducers { get; }
 
     /// <summary>All entries, each once, while nothing changes.</summary>
     public TableEnumerator Entries => new(_root);
@@ -85,6 +89,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         Expiry.Dispose();
         Heap.Dispose();
         ExpiringHashes.Dispose();
+        ExpiringProducers.Dispose();
         NativeMemory.Free(_root);
     }
 }

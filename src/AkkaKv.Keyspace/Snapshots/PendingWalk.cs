@@ -24,7 +24,7 @@ internal unsafe class PendingWalk
     /// <param name="element">The element of the group or consumer.</param>
     /// <param name="pending">What is pending there now.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
-    protected PendingWalk(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
+    public PendingWalk(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
     {
         Element = element;
         _pending = pending;
@@ -91,7 +91,7 @@ internal unsafe class PendingWalk
                 var id = isChanged ? changed.Id : pending.Exists ? pending.Id : _last;
                 var state = (PendingState*)(isChanged ? changed.Value : pending.Exists && id <= _last ? pending.Value : null);
                 if (state != null)
-                    found[count++] = new StreamDelivery(id, state->DeliveredAtMs, state->Deliveries);
+                    found[count++] = new StreamDelivery(state->Id, state->DeliveredAtMs, state->Deliveries);
                 if (pending.Exists && pending.Id == id)
                     pending = pending.Next;
                 if (isChanged)

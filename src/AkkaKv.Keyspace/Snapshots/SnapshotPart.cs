@@ -17,6 +17,12 @@ public enum SnapshotPartKind
     /// <summary>Of a stream, then: the next part of its consumer groups (<see cref="SnapshotPart.Group"/>).</summary>
     Group,
 
+    /// <summary>Of a stream of RDB type 26 or later, behind its groups: <see cref="SnapshotPart.Idempotency"/>.</summary>
+    Idempotency,
+
+    /// <summary>Of such a stream, then: the next producer (<see cref="SnapshotPart.Producer"/>).</summary>
+    Producer,
+
     /// <summary>All was visited.</summary>
     End,
 }
@@ -46,6 +52,9 @@ public readonly ref struct SnapshotPart
     /// <summary>Of a stream: the memory that it takes.</summary>
     public long StreamBytes { get; init; }
 
+    /// <summary>Of a stream: the RDB type that it needs.</summary>
+    public byte StreamRdbType { get; init; }
+
     /// <summary>
     /// With <see cref="SnapshotPartKind.Element"/>, but for lists and streams: its key is the field or member, its string value the field's value, nothing, or the score as a double of 8 bytes, little-endian.
     /// </summary>
@@ -68,6 +77,12 @@ public readonly ref struct SnapshotPart
 
     /// <summary>With <see cref="SnapshotPartKind.Group"/>: a part of a consumer group.</summary>
     public StreamGroupPart Group { get; internal init; }
+
+    /// <summary>With <see cref="SnapshotPartKind.Idempotency"/>, and at the end of a stream: its limits and counters of idempotent XADD.</summary>
+    public IdempotencyState Idempotency { get; internal init; }
+
+    /// <summary>With <see cref="SnapshotPartKind.Producer"/>: a producer with all its ids.</summary>
+    public StreamProducer Producer { get; internal init; }
 }
 
 /// <summary>Is called with each part of a large value. It must not change the store.</summary>

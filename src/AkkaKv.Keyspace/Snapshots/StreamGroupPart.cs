@@ -22,6 +22,12 @@ public enum StreamGroupPartKind
 
     /// <summary>The next deliveries that are pending at the consumer.</summary>
     ConsumerPending,
+
+    /// <summary>All consumers were visited; <see cref="StreamGroupPart.Count"/> nacked entries follow.</summary>
+    NackedCount,
+
+    /// <summary>The next nacked entries, in the order of their release.</summary>
+    Nacked,
 }
 
 /// <summary>A part of a consumer group as it was when the snapshot began; valid during the call.</summary>
@@ -50,7 +56,10 @@ public readonly ref struct StreamGroupPart
     /// <summary>When the consumer was last heard of, Unix milliseconds.</summary>
     public long SeenAtMs { get; internal init; }
 
-    /// <summary>Some deliveries, in the order of their ids.</summary>
+    /// <summary>See <see cref="StreamConsumer.ActiveAtMs"/>.</summary>
+    public long ActiveAtMs { get; internal init; }
+
+    /// <summary>Some deliveries; in the order of their ids, unless they are the nacked ones.</summary>
     public ReadOnlySpan<StreamDelivery> Deliveries { get; internal init; }
 }
 

@@ -4,16 +4,18 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>A snapshot's way through one consumer group: what is pending in it, then each consumer with what is pending there, as Redis's files have it.</summary>
+/// <summary>A snapshot's way through one consumer group: what is pending in it, then each consumer with what is pending there, then the nacked entries, as Redis's files have it.</summary>
 internal sealed unsafe class StreamGroupWalk : PendingWalk
 {
     private readonly GroupState* _state;
     private readonly GroupState _start;
     private readonly NativeHeap _owner;
     private readonly ElementWalks<StreamConsumerWalk> _consumers;
+    private readonly PendingWalk _nacked;
     private StreamConsumerWalk? _consumer;
     private bool _isBegun;
     private bool _isAtConsumers;
+    private bool _isAtNacked;
 
     /// <summary>Begins a walk through a group as it is now.</summary>
     /// <param name="element">The group's element.</param>
@@ -26,17 +28,20 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
         _state = GroupState.Of(element);
         _start = *_state;
         _owner = owner;
+        _nacked = new PendingWalk(element, &_state->Nacked, heap);
         _consumers = new ElementWalks<StreamConsumerWalk>(owner, bit, consumer => new StreamConsumerWalk(consumer, heap));
     }
 
-    /// <summary>To be called before a consumer, or a delivery to it, changes.</summary>
+    /// <summary>To be called before a consumer, or a delivery to it, changes. A nacked entry has no consumer.</summary>
     public void BeforeChange(EntryBlock consumer, StreamId? delivery)
     {
-        var walk = _consumers.Find(consumer);
+        var walk = consumer.IsNull ? null : _consumers.Find(consumer);
         if (delivery is not { } id)
             return;
         BeforeChange(id);
         walk?.BeforeChange(id);
+        if (consumer.IsNull && new PendingEntry(new IdTree(&_state->Pending, null).Find(id)) is { Exists: true, IsNacked: true } nacked)
+            _nacked.BeforeChange(nacked.State->TimeKey);
     }
 
     /// <summary>To be called before a consumer is freed, of which every delivery has been noted.</summary>
@@ -74,7 +79,18 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
             return true;
         }
 
-        return TryNextOfConsumers(buffer, out part);
+        if (!_isAtNacked)
+        {
+            _isAtNacked = !TryNextOfConsumers(buffer, out part);
+            if (_isAtNacked)
+                part = new StreamGroupPart(StreamGroupPartKind.NackedCount) { Count = _nacked.PendingCount };
+            return true;
+        }
+
+        if (_nacked.IsDone)
+            return false;
+        part = new StreamGroupPart(StreamGroupPartKind.Nacked) { Deliveries = buffer[.._nacked.Next(buffer)] };
+        return true;
     }
 
     private bool TryNextOfConsumers(Span<StreamDelivery> buffer, out StreamGroupPart part)
@@ -91,7 +107,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
         if (!_consumers.TryNext(new HashTable(&_state->Consumers, _owner, hasher: null), out _consumer))
             return false;
         if (_consumer != null)
-            part = new StreamGroupPart(StreamGroupPartKind.Consumer) { Name = _consumer.Name, Count = _consumer.PendingCount, SeenAtMs = _consumer.SeenAtMs };
+            part = new StreamGroupPart(StreamGroupPartKind.Consumer) { Name = _consumer.Name, Count = _consumer.PendingCount, SeenAtMs = _consumer.SeenAtMs, ActiveAtMs = _consumer.ActiveAtMs };
         return true;
     }
 }
@@ -101,4 +117,7 @@ internal sealed unsafe class StreamConsumerWalk(EntryBlock element, NativeHeap h
 {
     /// <summary>When the consumer had last been heard of at the start, Unix milliseconds.</summary>
     public long SeenAtMs { get; } = ConsumerState.Of(element)->SeenAtMs;
+
+    /// <summary>Its <see cref="StreamConsumer.ActiveAtMs"/> at the start.</summary>
+    public long ActiveAtMs { get; } = ConsumerState.Of(element)->ActiveAtMs;
 }

@@ -2,11 +2,13 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
 /// <summary>
-/// A snapshot's way through a large stream: node by node as through a list, then what the stream remembers beside its entries, which is copied at the start, then group by group.
+/// A snapshot's way through a large stream: node by node as through a list, then what the stream remembers beside its entries, which is copied at the start, then group by group,
+/// then producer by producer.
 /// </summary>
 internal sealed unsafe class StreamWalk : ValueWalk
 {
@@ -17,7 +19,10 @@ internal sealed unsafe class StreamWalk : ValueWalk
     private readonly EntryBlock _start;
     private readonly ElementWalks<StreamGroupWalk> _groups;
     private readonly StreamDelivery[] _deliveries = new StreamDelivery[DeliveriesAtOnce];
+    private readonly IdempotencyState _idempotency;
+    private readonly ProducerWalk _producers;
     private StreamGroupWalk? _group;
+    private bool _isAtProducers;
     private bool _isStateVisited;
     private int _next;
 
@@ -30,11 +35,15 @@ internal sealed unsafe class StreamWalk : ValueWalk
         for (var i = 0; i < _nodes.Length; i++, place = place.Next)
             _nodes[i] = (place.Id, (nint)place.Value);
         (Count, StreamBytes) = (_nodes.Length, root->Bytes);
+        var view = new StreamView(entry, contents.Hasher);
+        (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
+        _producers = new ProducerWalk(contents, bit, heap);
 
         _start = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);
         _start.SetNature(DataType.Stream, ValueLayout.Structured);
         var state = *root;
         (state.Nodes, state.Groups, state.SnapshotLink) = (default, new TableRoot { Count = root->Groups.Count }, 0);
+        state.Producers = null;
         *(StreamRoot*)_start.ValueAddress = state;
         _groups = new ElementWalks<StreamGroupWalk>(contents.Heap, bit, group => new StreamGroupWalk(group, contents.Heap, bit, heap));
     }
@@ -51,15 +60,18 @@ internal sealed unsafe class StreamWalk : ValueWalk
     /// <summary>Notes what is about to change of a group: its position or that it is there, a consumer, if one is given, and a delivery to that.</summary>
     public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
-        if (_groups.Find(group) is { } walk && !consumer.IsNull)
+        if (_groups.Find(group) is { } walk)
             walk.BeforeChange(consumer, delivery);
     }
 
     /// <summary>A consumer of a group, of which every delivery has been noted, is about to be freed.</summary>
     public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
+    /// <summary>A producer is about to change or to be freed.</summary>
+    public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
+
     /// <inheritdoc/>
-    /// <remarks>One node, or a few dozen deliveries.</remarks>
+    /// <remarks>One node, a few dozen deliveries, or one producer.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next < _nodes.Length)
@@ -75,6 +87,8 @@ internal sealed unsafe class StreamWalk : ValueWalk
             return false;
         }
 
+        if (_isAtProducers)
+            return StepProducers(database, ref state, visit);
         if (_group != null && _group.TryNext(_deliveries, out var part))
         {
             if (part.Kind != StreamGroupPartKind.None)
@@ -84,14 +98,32 @@ internal sealed unsafe class StreamWalk : ValueWalk
 
         if (_group != null)
             _groups.Forget(_group);
-        return !_groups.TryNext(new HashTable(&((StreamRoot*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group);
+        if (_groups.TryNext(new HashTable(&((StreamRoot*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group))
+            return false;
+        if (StreamRdbType < RdbValueType.StreamListpacks4)
+            return true;
+        _isAtProducers = true;
+        visit?.Invoke(ref state, database, Part(SnapshotPartKind.Idempotency) with { Idempotency = _idempotency });
+        return _idempotency.ProducerCount == 0;
     }
+
+    /// <inheritdoc/>
+    public override SnapshotPart End() => base.End() with { Idempotency = _idempotency };
 
     /// <inheritdoc/>
     public override void Free()
     {
         _start.FreeBlocks(Heap);
         base.Free();
+    }
+
+    private bool StepProducers<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
+    {
+        if (!_producers.TryNext(((StreamRoot*)Block.ValueAddress)->Producers, out var producer))
+            return true;
+        if (!producer.IsNull)
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Producer) with { Producer = new StreamProducer(producer) });
+        return false;
     }
 
     private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)

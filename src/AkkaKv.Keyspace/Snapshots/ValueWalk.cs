@@ -36,6 +36,9 @@ internal abstract class ValueWalk
     /// <summary>Memory that a stream took at the start.</summary>
     protected long StreamBytes { get; init; }
 
+    /// <summary>The RDB type that a stream needed at the start.</summary>
+    protected byte StreamRdbType { get; init; }
+
     /// <summary>The database's contents.</summary>
     protected DatabaseContents Contents { get; }
 
@@ -52,7 +55,7 @@ internal abstract class ValueWalk
     public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
 
     /// <summary>What is told of the value.</summary>
-    public SnapshotPart Part(SnapshotPartKind kind) => new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes };
+    public SnapshotPart Part(SnapshotPartKind kind) => new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
 
     /// <summary>What is told when all has been visited.</summary>
     public virtual SnapshotPart End() => Part(SnapshotPartKind.End);

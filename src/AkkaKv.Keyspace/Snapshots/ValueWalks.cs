@@ -56,6 +56,13 @@ internal sealed unsafe class ValueWalks
             ((StreamWalk)walk).BeforeChange(group, consumer, delivery);
     }
 
+    /// <summary>To be called before a producer of a stream with that link is changed or freed.</summary>
+    public void BeforeProducerChange(uint link, EntryBlock producer)
+    {
+        foreach (var walk in _walked[link].Walks)
+            ((StreamWalk)walk).BeforeProducerChange(producer);
+    }
+
     /// <summary>To be called before a consumer of a group, of which every delivery has been changed, is freed.</summary>
     public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
     {

@@ -40,6 +40,9 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
     /// <summary>Where hashes are noted of which some fields expire.</summary>
     public Expiry.ExpiringHashes ExpiringHashes => contents.ExpiringHashes;
 
+    /// <summary>Where streams are noted that have idempotent ids.</summary>
+    public Expiry.ExpiringHashes ExpiringProducers => contents.ExpiringProducers;
+
     /// <summary>How the value lies in memory.</summary>
     public ValueLayout Layout => Block.Layout;
 

@@ -17,11 +17,23 @@ internal unsafe struct GroupState
     /// <summary>What was delivered and not acknowledged, by id: a <see cref="PendingState"/> each.</summary>
     public IdTreeRoot Pending;
 
+    /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingState.TimeKey"/>: in the order of their release.</summary>
+    public IdTreeRoot Nacked;
+
+    /// <summary>The other pending entries by <see cref="PendingState.TimeKey"/>, if <see cref="IsOrderedByTime"/>.</summary>
+    public IdTreeRoot ByTime;
+
+    /// <summary>The next <see cref="PendingState.Serial"/>.</summary>
+    public ulong NextSerial;
+
     /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
     public TableRoot Consumers;
 
     /// <summary>Bytes of the heap that the group takes beside its element.</summary>
     public long Bytes;
+
+    /// <summary>Whether <see cref="ByTime"/> is kept: from the first XREADGROUP CLAIM on, so that other groups do not pay for it.</summary>
+    public bool IsOrderedByTime;
 
     public static GroupState* Of(EntryBlock element) => (GroupState*)element.ValueAddress;
 
@@ -49,16 +61,11 @@ internal unsafe struct GroupState
 
         for (var consumers = new TableEnumerator(&group->Consumers); consumers.MoveNext();)
         {
-            var own = new IdTree(&ConsumerState.Of(consumers.Current)->Pending, heap);
-            while (own.Count > 0)
-            {
-                if (budget-- <= 0)
-                    return false;
-                own.Remove(own.Last.Id);
-            }
+            if (!FreeIndex(&ConsumerState.Of(consumers.Current)->Pending, heap, ref budget))
+                return false;
         }
 
-        return true;
+        return FreeIndex(&group->Nacked, heap, ref budget) && FreeIndex(&group->ByTime, heap, ref budget);
     }
 
     /// <summary>Frees a group, in which nothing is pending any more, with its consumers.</summary>
@@ -76,6 +83,7 @@ internal unsafe struct GroupState
         var to = Of(Create(groups, heap, hasher, source.Key));
         to->LastId = from->LastId;
         to->EntriesRead = from->EntriesRead;
+        to->NextSerial = from->NextSerial;
         var before = heap.UsedBytes;
         var pending = new IdTree(&to->Pending, heap);
         for (var consumers = new TableEnumerator(&from->Consumers); consumers.MoveNext();)
@@ -83,6 +91,7 @@ internal unsafe struct GroupState
             var consumer = ConsumerState.Create(&to->Consumers, heap, hasher, consumers.Current.Key);
             var original = ConsumerState.Of(consumers.Current);
             ConsumerState.Of(consumer)->SeenAtMs = original->SeenAtMs;
+            ConsumerState.Of(consumer)->ActiveAtMs = original->ActiveAtMs;
             var own = new IdTree(&ConsumerState.Of(consumer)->Pending, heap);
             for (var place = new IdTree(&original->Pending, null).First; place.Exists; place = place.Next)
             {
@@ -94,7 +103,28 @@ internal unsafe struct GroupState
             }
         }
 
+        for (var place = new IdTree(&from->Nacked, null).First; place.Exists; place = place.Next)
+        {
+            var copy = PendingState.Create(heap);
+            *copy = *(PendingState*)place.Value;
+            new IdTree(&to->Nacked, heap).Insert(place.Id, (byte*)copy);
+            pending.Insert(copy->Id, (byte*)copy);
+        }
+
         to->Bytes = heap.UsedBytes - before;
+    }
+
+    private static bool FreeIndex(IdTreeRoot* root, NativeHeap heap, ref int budget)
+    {
+        var index = new IdTree(root, heap);
+        while (index.Count > 0)
+        {
+            if (budget-- <= 0)
+                return false;
+            index.Remove(index.Last.Id);
+        }
+
+        return true;
     }
 }
 
@@ -104,6 +134,9 @@ internal unsafe struct ConsumerState
 {
     /// <summary>When the consumer was last heard of, Unix milliseconds.</summary>
     public long SeenAtMs;
+
+    /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="StreamConsumer.NeverActive"/>.</summary>
+    public long ActiveAtMs;
 
     /// <summary>The consumer's part of what is pending in the group: the same <see cref="PendingState"/>s.</summary>
     public IdTreeRoot Pending;
@@ -124,14 +157,23 @@ internal unsafe struct ConsumerState
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct PendingState
 {
+    /// <summary>The entry's id.</summary>
+    public StreamId Id;
+
+    /// <summary>Orders the deliveries and releases of a group within a millisecond.</summary>
+    public ulong Serial;
+
     /// <summary>When it was last delivered, Unix milliseconds.</summary>
     public long DeliveredAtMs;
 
     /// <summary>How often it was delivered.</summary>
     public long Deliveries;
 
-    /// <summary>The element of the consumer that it was delivered to.</summary>
+    /// <summary>The element of the consumer that it was delivered to; null if it is nacked.</summary>
     public byte* Consumer;
+
+    /// <summary>Its key in the group's trees that are ordered by time.</summary>
+    public readonly StreamId TimeKey => new((ulong)Math.Max(DeliveredAtMs, 0), Serial);
 
     public static PendingState* Create(NativeHeap heap)
     {

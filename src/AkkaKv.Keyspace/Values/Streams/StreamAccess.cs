@@ -3,11 +3,24 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>The ways to a stream in a database.</summary>
 public static class StreamAccess
 {
+    // Some tens of microseconds of work.
+    private const int IdsExpiredAtOnce = 200;
+
     /// <summary>Reads the stream of an entry: one of the database, or one that a snapshot hands out.</summary>
     public static StreamView ReadStream(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
     /// <summary>Changes the stream of an entry of the database.</summary>
     public static StreamEditor EditStream(this Database database, Entry entry) => new(database.PlaceOf(entry));
+
+    /// <summary>Removes some idempotent ids whose time is over. False if there were none to look at.</summary>
+    public static bool ExpireIdempotentIds(this Database database, long nowMs)
+    {
+        var streams = database.Contents.ExpiringProducers;
+        if (streams.Count == 0 || streams.NextExpiryMs > nowMs)
+            return false;
+        database.EditStream(database.Find(streams.NextKey)).Producers.ExpireSome(nowMs, IdsExpiredAtOnce);
+        return true;
+    }
 
     /// <summary>Adds a key, which must not be there, with an empty stream; unlike other values it may stay so.</summary>
     public static unsafe StreamEditor CreateStream(this Database database, ReadOnlySpan<byte> key)

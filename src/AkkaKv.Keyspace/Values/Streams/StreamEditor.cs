@@ -23,6 +23,9 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>The groups, to be changed.</summary>
     public StreamGroupEditor Groups => new(_place);
 
+    /// <summary>The producers' idempotent ids, to be changed.</summary>
+    public StreamProducerEditor Producers => new(_place);
+
     private StreamRoot* Root => (StreamRoot*)_place.Address;
 
     private NativeHeap Heap => _place.Heap;
@@ -60,18 +63,14 @@ public readonly unsafe ref struct StreamEditor
         _place.BeginChange();
         var before = Heap.UsedBytes;
         var (place, entry) = range.Found;
-        BeforeChange(place);
-        var node = StreamNode.Of(place);
-        if (node.Count == 1)
+        if (StreamNode.Of(place).Count == 1)
         {
+            BeforeChange(place);
             RemoveNode(place);
         }
         else
         {
-            var block = new StreamBlock(place.Value).WithRoom(Heap, 3 * ListpackEntry.MaxIntegerSize);
-            place.Value = block.Address;
-            MarkDeleted(block.Buffer, entry);
-            SetCounts(block.Buffer, node.Count - 1, node.Deleted + 1);
+            MarkDeleted(place, entry);
         }
 
         Root->Length--;
@@ -117,6 +116,42 @@ public readonly unsafe ref struct StreamEditor
             // There may be no memory for what a snapshot needs of the next node: what went before that is gone.
             FindFirst();
             Root->Bytes += Heap.UsedBytes - before;
+        }
+
+        return deleted;
+    }
+
+    /// <summary>Removes the old entries that a filter lets go, and returns how many. As in Redis, such a trim is exact but for its limit.</summary>
+    public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
+        where TFilter : ITrimFilter, allows ref struct
+    {
+        _place.BeginChange();
+        var deleted = 0L;
+        try
+        {
+            for (var place = Nodes.First; place.Exists && !(Root->Length <= trim.MaxLength);)
+            {
+                var node = StreamNode.Of(place);
+                if (trim.Limit > 0 && deleted + node.Count > trim.Limit)
+                    break;
+                var isAllOld = trim.MaxLength is { } maxLength ? Root->Length - node.Count >= maxLength : node.LastId < trim.MinId;
+                var (masterId, count) = (place.Id, node.Count);
+                var deletedHere = FilterWithin(place, trim, ref filter, out var isStopped);
+                deleted += deletedHere;
+                if (isAllOld && deletedHere == count)
+                {
+                    BeforeChange(place);
+                    var before = Heap.UsedBytes;
+                    RemoveNode(place);
+                    Root->Bytes += Heap.UsedBytes - before;
+                }
+
+                place = isAllOld && !isStopped && masterId.TryNext(out var next) ? Nodes.Seek(next) : default;
+            }
+        }
+        finally
+        {
+            FindFirst();
         }
 
         return deleted;
@@ -191,6 +226,47 @@ public readonly unsafe ref struct StreamEditor
 
         SetCounts(block.Buffer, node.Count - deleted, node.Deleted + deleted);
         return deleted;
+    }
+
+    private int FilterWithin<TFilter>(IdPlace place, in StreamTrim trim, ref TFilter filter, out bool isStopped)
+        where TFilter : ITrimFilter, allows ref struct
+    {
+        isStopped = false;
+        var deleted = 0;
+        var node = StreamNode.Of(place);
+        for (var at = node.EntriesAt; !isStopped && at >= 0 && at < node.Pack.Length - 1;)
+        {
+            var entry = node.EntryAt(at);
+            if (trim.MaxLength is { } maxLength ? Root->Length <= maxLength : entry.Id >= trim.MinId)
+                break;
+            at = node.Behind(entry);
+            var decision = entry.IsDeleted ? TrimDecision.Keep : filter.Decide(entry.Id);
+            isStopped = decision == TrimDecision.Stop;
+            if (decision != TrimDecision.Remove)
+                continue;
+            var (length, before) = (node.Pack.Length, Heap.UsedBytes);
+            MarkDeleted(place, entry);
+            Root->Bytes += Heap.UsedBytes - before;
+            Root->Length--;
+            deleted++;
+
+            // The node may have moved, and the numbers before the next entry may have changed their size.
+            node = StreamNode.Of(place);
+            at = at < 0 ? at : at + node.Pack.Length - length;
+        }
+
+        return deleted;
+    }
+
+    private void MarkDeleted(IdPlace place, in StreamNodeEntry entry)
+    {
+        BeforeChange(place);
+        var node = StreamNode.Of(place);
+        var (count, deleted) = (node.Count, node.Deleted);
+        var block = new StreamBlock(place.Value).WithRoom(Heap, 3 * ListpackEntry.MaxIntegerSize);
+        place.Value = block.Address;
+        MarkDeleted(block.Buffer, entry);
+        SetCounts(block.Buffer, count - 1, deleted + 1);
     }
 
     /// <summary>Gives a node, if there is one, to the snapshots that walk the stream and have not seen it.</summary>

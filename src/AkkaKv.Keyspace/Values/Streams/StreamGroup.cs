@@ -32,6 +32,12 @@ public readonly unsafe struct StreamGroup
     /// <summary>Number of deliveries that were not acknowledged.</summary>
     public long PendingCount => State->Pending.Count;
 
+    /// <summary>Number of pending entries that no consumer has.</summary>
+    public long NackedCount => State->Nacked.Count;
+
+    /// <summary>The nacked entry that was released first.</summary>
+    public PendingEntry FirstNacked => new(new IdTree(&State->Nacked, null).First);
+
     /// <summary>Number of consumers.</summary>
     public long ConsumerCount => State->Consumers.Count;
 
@@ -66,6 +72,9 @@ public readonly unsafe struct StreamGroup
 /// <summary>A consumer of a group, seen in place; valid until it is deleted or the stream's key changes. <c>default</c> stands for none.</summary>
 public readonly unsafe struct StreamConsumer
 {
+    /// <summary>The <see cref="ActiveAtMs"/> of a consumer that has never got an entry.</summary>
+    public const long NeverActive = -1;
+
     internal StreamConsumer(EntryBlock element)
     {
         Element = element;
@@ -79,6 +88,9 @@ public readonly unsafe struct StreamConsumer
 
     /// <summary>When it was last heard of, Unix milliseconds.</summary>
     public long SeenAtMs => State->SeenAtMs;
+
+    /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="NeverActive"/>.</summary>
+    public long ActiveAtMs => State->ActiveAtMs;
 
     /// <summary>Number of deliveries to it that were not acknowledged.</summary>
     public long PendingCount => State->Pending.Count;
@@ -108,7 +120,7 @@ public readonly unsafe struct PendingEntry
     public bool Exists => _place.Exists;
 
     /// <summary>The entry's id.</summary>
-    public StreamId Id => _place.Id;
+    public StreamId Id => State->Id;
 
     /// <summary>When it was last delivered, Unix milliseconds.</summary>
     public long DeliveredAtMs => State->DeliveredAtMs;
@@ -116,10 +128,13 @@ public readonly unsafe struct PendingEntry
     /// <summary>How often it was delivered.</summary>
     public long Deliveries => State->Deliveries;
 
-    /// <summary>Whom it was last delivered to.</summary>
+    /// <summary>Whether it was released by XNACK: then it has no consumer, and its time is 0.</summary>
+    public bool IsNacked => State->Consumer == null;
+
+    /// <summary>Whom it was last delivered to, unless it is nacked.</summary>
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
-    /// <summary>The next one, of the same consumer if this was found there.</summary>
+    /// <summary>The next one, of the same consumer or among the nacked ones if this was found there.</summary>
     public PendingEntry Next => new(_place.Next);
 
     internal PendingState* State => (PendingState*)_place.Value;

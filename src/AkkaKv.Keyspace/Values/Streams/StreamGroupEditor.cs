@@ -38,6 +38,7 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         BeginChange(group);
         var before = Heap.UsedBytes;
+        Root->NackedCount -= group.NackedCount;
         var detached = StreamRoot.Detach(Root, group.Element, Heap, _place.Hasher);
         Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypes.StructureOf(detached).CostOf(detached);
         if (Root->SnapshotLink != 0)
@@ -61,6 +62,7 @@ public readonly unsafe ref struct StreamGroupEditor
         var before = Heap.UsedBytes;
         var consumer = new StreamConsumer(ConsumerState.Create(&group.State->Consumers, Heap, _place.Hasher, name));
         consumer.State->SeenAtMs = nowMs;
+        consumer.State->ActiveAtMs = StreamConsumer.NeverActive;
         EndChange(group, before);
         return consumer;
     }
@@ -74,6 +76,8 @@ public readonly unsafe ref struct StreamGroupEditor
         var all = new IdTree(&group.State->Pending, Heap);
         for (var last = own.Last; last.Exists; last = own.Last)
         {
+            if (group.State->IsOrderedByTime)
+                new IdTree(&group.State->ByTime, Heap).Remove(((PendingState*)last.Value)->TimeKey);
             PendingState.Free((PendingState*)last.Value, Heap);
             all.Remove(last.Id);
             own.Remove(last.Id);
@@ -88,6 +92,14 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         BeginChange(group, consumer);
         consumer.State->SeenAtMs = nowMs;
+        consumer.State->ActiveAtMs = Math.Min(consumer.State->ActiveAtMs, nowMs);
+    }
+
+    /// <summary>Notes when a consumer last got an entry.</summary>
+    public void SetActive(StreamGroup group, StreamConsumer consumer, long activeAtMs)
+    {
+        BeginChange(group, consumer);
+        consumer.State->ActiveAtMs = activeAtMs;
     }
 
     /// <summary>Notes that an entry is pending at a consumer, whoever had it before.</summary>
@@ -100,20 +112,37 @@ public readonly unsafe ref struct StreamGroupEditor
         BeginChange(group, consumer, id);
         var before = Heap.UsedBytes;
         var state = place.Exists ? (PendingState*)place.Value : PendingState.Create(Heap);
-        if (!place.Exists)
+        var changesOwner = state->Consumer != consumer.Element.Address;
+        if (place.Exists)
+            Unlink(group, state, changesOwner);
+        else
             all.Insert(id, (byte*)state);
-        if (state->Consumer != consumer.Element.Address)
+        *state = new PendingState
         {
-            if (state->Consumer != null)
-                new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(id);
-            new IdTree(&consumer.State->Pending, Heap).Insert(id, (byte*)state);
-            state->Consumer = consumer.Element.Address;
+            Id = id,
+            Serial = group.State->NextSerial++,
+            DeliveredAtMs = deliveredAtMs,
+            Deliveries = deliveries,
+            Consumer = consumer.Element.Address,
+        };
+        if (!consumer.Exists)
+        {
+            new IdTree(&group.State->Nacked, Heap).Insert(state->TimeKey, (byte*)state);
+            Root->NackedCount++;
+        }
+        else
+        {
+            if (changesOwner)
+                new IdTree(&consumer.State->Pending, Heap).Insert(id, (byte*)state);
+            if (group.State->IsOrderedByTime)
+                new IdTree(&group.State->ByTime, Heap).Insert(state->TimeKey, (byte*)state);
         }
 
-        state->DeliveredAtMs = deliveredAtMs;
-        state->Deliveries = deliveries;
         EndChange(group, before);
     }
+
+    /// <summary>Makes an entry pending without a consumer, behind the other nacked ones.</summary>
+    public void Nack(StreamGroup group, StreamId id, long deliveries) => SetPending(group, default, id, deliveredAtMs: 0, deliveries);
 
     /// <summary>An entry is not pending any more. False if it was not.</summary>
     public bool RemovePending(StreamGroup group, StreamId id)
@@ -125,11 +154,48 @@ public readonly unsafe ref struct StreamGroupEditor
         BeginChange(group, new PendingEntry(place).Consumer, id);
         var before = Heap.UsedBytes;
         var state = (PendingState*)place.Value;
-        new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(id);
+        Unlink(group, state, fromConsumer: true);
         all.Remove(id);
         PendingState.Free(state, Heap);
         EndChange(group, before);
         return true;
+    }
+
+    /// <summary>The pending entries that were last delivered at a time or before. The first call for a group orders all its pending entries by time.</summary>
+    public IdleEntries DeliveredBy(StreamGroup group, long timeMs)
+    {
+        if (!group.State->IsOrderedByTime)
+        {
+            // Snapshots do not read this tree, so they need no copy.
+            var before = Heap.UsedBytes;
+            var byTime = new IdTree(&group.State->ByTime, Heap);
+            group.State->IsOrderedByTime = true;
+            for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
+            {
+                if (!pending.IsNacked)
+                    byTime.Insert(pending.State->TimeKey, (byte*)pending.State);
+            }
+
+            EndChange(group, before);
+        }
+
+        return new IdleEntries(group.State, timeMs);
+    }
+
+    /// <summary>Takes a pending entry out of the trees that are ordered by time, and if asked out of its consumer's.</summary>
+    private void Unlink(StreamGroup group, PendingState* state, bool fromConsumer)
+    {
+        if (state->Consumer == null)
+        {
+            new IdTree(&group.State->Nacked, Heap).Remove(state->TimeKey);
+            Root->NackedCount--;
+            return;
+        }
+
+        if (group.State->IsOrderedByTime)
+            new IdTree(&group.State->ByTime, Heap).Remove(state->TimeKey);
+        if (fromConsumer)
+            new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
     }
 
     /// <summary>Gives what is about to change to the snapshots that have not seen it: the group's position, or a consumer, or one delivery to it.</summary>

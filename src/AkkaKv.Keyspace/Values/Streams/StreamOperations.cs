@@ -46,7 +46,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 
     public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new StreamWalk(contents, entry, bit, heap);
 
-    public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.StreamListpacks2;
+    public byte RdbTypeOfParts(in SnapshotPart start) => start.StreamRdbType;
 
     public void SavePart(in SnapshotPart part, IValueOutput output)
     {
@@ -62,7 +62,16 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
                 StreamSaver.WriteState(output, part.Stream);
                 break;
             case SnapshotPartKind.Group:
-                StreamSaver.WritePart(output, part.Group);
+                StreamSaver.WritePart(output, part.Group, part.StreamRdbType);
+                break;
+            case SnapshotPartKind.Idempotency:
+                StreamSaver.BeginProducers(output, part.Idempotency);
+                break;
+            case SnapshotPartKind.Producer:
+                StreamSaver.WriteProducer(output, part.Producer);
+                break;
+            case SnapshotPartKind.End when part.StreamRdbType >= RdbValueType.StreamListpacks4:
+                StreamSaver.EndProducers(output, part.Idempotency);
                 break;
         }
     }
@@ -102,7 +111,7 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
         }
     }
 
-    internal override byte RdbTypeOf(Entry entry) => RdbValueType.StreamListpacks2;
+    internal override byte RdbTypeOf(Entry entry) => ViewOf(entry).RdbType;
 
     internal override void Save(Entry entry, IValueOutput output) => StreamSaver.Write(output, ViewOf(entry));
 

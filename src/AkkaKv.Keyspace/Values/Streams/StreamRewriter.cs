@@ -26,6 +26,16 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
             case SnapshotPartKind.Group:
                 Write(key, part.Group, output);
                 break;
+            case SnapshotPartKind.Idempotency when part.Idempotency.MustBeSaved:
+                Begin("XCFGSET"u8, key, 6);
+                commands.Argument("IDMP-DURATION"u8);
+                commands.Argument(part.Idempotency.DurationSeconds);
+                commands.Argument("IDMP-MAXSIZE"u8);
+                commands.Argument(part.Idempotency.MaxSize);
+                break;
+            case SnapshotPartKind.Producer:
+                RecordIds(key, part.Producer);
+                break;
         }
     }
 
@@ -95,7 +105,35 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
                 // A claim counts as a sign of life.
                 output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
+            case StreamGroupPartKind.Nacked:
+                foreach (var delivery in part.Deliveries)
+                    Nack(key, delivery);
+                break;
         }
+    }
+
+    private void RecordIds(ReadOnlySpan<byte> key, StreamProducer producer)
+    {
+        for (var id = producer.Oldest; id.Exists; id = id.Next)
+        {
+            Begin("XIDMPRECORD"u8, key, 5);
+            commands.Argument(producer.Name);
+            commands.Argument(id.Name);
+            WriteId(id.EntryId);
+        }
+    }
+
+    private void Nack(ReadOnlySpan<byte> key, in StreamDelivery delivery)
+    {
+        Begin("XNACK"u8, key, 10);
+        commands.Argument(_group);
+        commands.Argument("FAIL"u8);
+        commands.Argument("IDS"u8);
+        commands.Argument("1"u8);
+        WriteId(delivery.Id);
+        commands.Argument("RETRYCOUNT"u8);
+        commands.Argument(delivery.Deliveries);
+        commands.Argument("FORCE"u8);
     }
 
     private void Claim(ReadOnlySpan<byte> key, in StreamDelivery delivery)

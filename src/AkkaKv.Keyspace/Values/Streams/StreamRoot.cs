@@ -14,6 +14,12 @@ internal unsafe struct StreamRoot
     /// <summary>The consumer groups by name: a <see cref="GroupState"/> each.</summary>
     public TableRoot Groups;
 
+    /// <summary>What idempotent XADD needs; null until it is used.</summary>
+    public ProducersRoot* Producers;
+
+    /// <summary>Nacked entries of all groups.</summary>
+    public long NackedCount;
+
     /// <summary>Entries that are not deleted.</summary>
     public long Length;
 
@@ -48,6 +54,14 @@ internal unsafe struct StreamRoot
             nodes.Remove(last.Id);
         }
 
+        if (root->Producers != null)
+        {
+            if (!ProducersRoot.FreeProducers(root->Producers, heap, ref budget))
+                return false;
+            ProducersRoot.Free(root->Producers, heap);
+            root->Producers = null;
+        }
+
         // First what is pending, which may be much; then what is left of groups and consumers at once.
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
@@ -64,6 +78,7 @@ internal unsafe struct StreamRoot
     {
         target->Nodes = default;
         target->Groups = default;
+        target->Producers = null;
         target->SnapshotLink = 0;
         var before = heap.UsedBytes;
         var nodes = new IdTree(&target->Nodes, heap);
@@ -71,6 +86,8 @@ internal unsafe struct StreamRoot
             nodes.Insert(place.Id, StreamBlock.Create(heap, new StreamBlock(place.Value).Pack).Address);
         for (var groups = new TableEnumerator(&source->Groups); groups.MoveNext();)
             GroupState.Copy(groups.Current, &target->Groups, heap, hasher);
+        if (source->Producers != null)
+            target->Producers = ProducersRoot.Copy(source->Producers, heap, hasher);
         target->Bytes = heap.UsedBytes - before;
     }
 
@@ -91,7 +108,7 @@ internal unsafe struct StreamRoot
         return entry;
     }
 
-    /// <summary>Sets one snapshot's bit in the marks of the nodes, groups and consumers.</summary>
+    /// <summary>Sets one snapshot's bit in the marks of the nodes, groups, consumers and producers.</summary>
     public static void MarkAll(StreamRoot* root, byte bit, byte marks)
     {
         for (var place = new IdTree(&root->Nodes, null).First; place.Exists; place = place.Next)
@@ -106,5 +123,10 @@ internal unsafe struct StreamRoot
             for (var consumers = new TableEnumerator(&GroupState.Of(groups.Current)->Consumers); consumers.MoveNext();)
                 consumers.Current.Mark(bit, marks);
         }
+
+        if (root->Producers == null)
+            return;
+        for (var producers = new TableEnumerator(&root->Producers->Producers); producers.MoveNext();)
+            producers.Current.Mark(bit, marks);
     }
 }

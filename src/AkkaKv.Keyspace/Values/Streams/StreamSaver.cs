@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Writes streams in the form of Redis 7.0: nodes as they are, the state, then each group with what is pending, and its consumers.</summary>
+/// <summary>
+/// Writes streams in Redis's forms: nodes as they are, the state, then each group with what is pending, and its consumers. Type 26 adds the consumers' active times and, at the
+/// end, the producers; type 27 also adds each group's nacked entries.
+/// </summary>
 internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);
@@ -16,7 +19,40 @@ internal static class StreamSaver
             WriteNode(output, nodes.MasterId, nodes.Pack);
         WriteState(output, stream);
         foreach (var group in stream.GroupsByName())
-            WriteGroup(output, group);
+            WriteGroup(output, group, stream.RdbType);
+        if (stream.RdbType < RdbValueType.StreamListpacks4)
+            return;
+        BeginProducers(output, stream.Idempotency);
+        foreach (var producer in stream.ProducersByName())
+            WriteProducer(output, producer);
+        EndProducers(output, stream.Idempotency);
+    }
+
+    /// <summary>Writes what stands before the producers.</summary>
+    public static void BeginProducers(IValueOutput output, in IdempotencyState state)
+    {
+        output.Number((ulong)(state.HasLimits ? state.DurationSeconds : IdempotencyState.DefaultLimit));
+        output.Number((ulong)(state.HasLimits ? state.MaxSize : IdempotencyState.DefaultLimit));
+        output.Number((ulong)state.ProducerCount);
+    }
+
+    /// <summary>Writes a producer with its ids, the oldest first.</summary>
+    public static void WriteProducer(IValueOutput output, StreamProducer producer)
+    {
+        output.String(producer.Name);
+        output.Number((ulong)producer.IdCount);
+        for (var id = producer.Oldest; id.Exists; id = id.Next)
+        {
+            output.String(id.Name);
+            WriteId(output, id.EntryId);
+        }
+    }
+
+    /// <summary>Writes what stands behind the producers.</summary>
+    public static void EndProducers(IValueOutput output, in IdempotencyState state)
+    {
+        output.Number((ulong)state.Added);
+        output.Number((ulong)state.Duplicates);
     }
 
     /// <summary>Writes a node; their number stands before the first.</summary>
@@ -40,7 +76,7 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes the next part of a group.</summary>
-    public static void WritePart(IValueOutput output, in StreamGroupPart part)
+    public static void WritePart(IValueOutput output, in StreamGroupPart part, byte type)
     {
         switch (part.Kind)
         {
@@ -52,19 +88,20 @@ internal static class StreamSaver
                     WriteDelivery(output, delivery);
                 break;
             case StreamGroupPartKind.Consumers:
+            case StreamGroupPartKind.NackedCount when type >= RdbValueType.StreamListpacks5:
                 output.Number((ulong)part.Count);
                 break;
             case StreamGroupPartKind.Consumer:
-                BeginConsumer(output, part.Name, part.SeenAtMs, part.Count);
+                BeginConsumer(output, type, part.Name, part.SeenAtMs, part.ActiveAtMs, part.Count);
                 break;
-            case StreamGroupPartKind.ConsumerPending:
+            case StreamGroupPartKind.ConsumerPending or StreamGroupPartKind.Nacked:
                 foreach (var delivery in part.Deliveries)
                     WriteRawId(output, delivery.Id);
                 break;
         }
     }
 
-    private static void WriteGroup(IValueOutput output, StreamGroup group)
+    private static void WriteGroup(IValueOutput output, StreamGroup group, byte type)
     {
         BeginGroup(output, group.Name, group.LastId, group.EntriesRead, group.PendingCount);
         for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
@@ -72,10 +109,16 @@ internal static class StreamSaver
         output.Number((ulong)group.ConsumerCount);
         foreach (var consumer in group.ConsumersByName())
         {
-            BeginConsumer(output, consumer.Name, consumer.SeenAtMs, consumer.PendingCount);
+            BeginConsumer(output, type, consumer.Name, consumer.SeenAtMs, consumer.ActiveAtMs, consumer.PendingCount);
             for (var pending = consumer.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
                 WriteRawId(output, pending.Id);
         }
+
+        if (type < RdbValueType.StreamListpacks5)
+            return;
+        output.Number((ulong)group.NackedCount);
+        for (var nacked = group.FirstNacked; nacked.Exists; nacked = nacked.Next)
+            WriteRawId(output, nacked.Id);
     }
 
     private static void BeginGroup(IValueOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
@@ -93,10 +136,12 @@ internal static class StreamSaver
         output.Number((ulong)delivery.Deliveries);
     }
 
-    private static void BeginConsumer(IValueOutput output, ReadOnlySpan<byte> name, long seenAtMs, long pendingCount)
+    private static void BeginConsumer(IValueOutput output, byte type, ReadOnlySpan<byte> name, long seenAtMs, long activeAtMs, long pendingCount)
     {
         output.String(name);
         output.Int64(seenAtMs);
+        if (type >= RdbValueType.StreamListpacks3)
+            output.Int64(activeAtMs);
         output.Number((ulong)pendingCount);
     }
 

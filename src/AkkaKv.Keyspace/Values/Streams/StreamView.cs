@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
@@ -36,6 +37,17 @@ public readonly unsafe ref struct StreamView
 
     /// <summary>Number of nodes: listpacks of entries.</summary>
     public long NodeCount => Root->Nodes.Count;
+
+    /// <summary>The limits and counters of idempotent XADD.</summary>
+    public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
+
+    /// <summary>Goes through the groups, in no order that means anything. None may be added or destroyed meanwhile.</summary>
+    public StreamGroups Groups => new(&Root->Groups, _hasher);
+
+    /// <summary>The oldest RDB type that holds the stream's state, so that as many servers as possible can read it.</summary>
+    internal byte RdbType => Root->NackedCount > 0 ? RdbValueType.StreamListpacks5
+        : Idempotency.MustBeSaved ? RdbValueType.StreamListpacks4
+        : RdbValueType.StreamListpacks2;
 
     private StreamRoot* Root => (StreamRoot*)_block.ValueAddress;
 
@@ -86,6 +98,25 @@ public readonly unsafe ref struct StreamView
         return [.. groups];
     }
 
+    /// <summary>Finds an idempotent id of a producer; see <see cref="IdempotentId.Exists"/>.</summary>
+    public IdempotentId FindIdempotentId(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name)
+    {
+        var producer = Root->Producers == null ? default : new ElementTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
+        return producer.IsNull ? default : new IdempotentId(new ElementTable(&ProducerState.Of(producer)->Ids, null, _hasher).Find(name));
+    }
+
+    /// <summary>All producers, ordered by name as Redis orders them.</summary>
+    public StreamProducer[] ProducersByName()
+    {
+        if (Root->Producers == null)
+            return [];
+        var producers = new List<StreamProducer>();
+        for (var elements = new TableEnumerator(&Root->Producers->Producers); elements.MoveNext();)
+            producers.Add(new StreamProducer(elements.Current));
+        producers.Sort(static (left, right) => left.Name.SequenceCompareTo(right.Name));
+        return [.. producers];
+    }
+
     /// <summary>Goes through the nodes.</summary>
     public StreamNodes Nodes => new(new IdTree(&Root->Nodes, null).First);
 
@@ -122,6 +153,28 @@ public readonly unsafe ref struct StreamView
         lag = EntriesAdded - read;
         return read != StreamGroup.UnknownRead;
     }
+}
+
+/// <summary>The walk through a stream's groups.</summary>
+public ref struct StreamGroups
+{
+    private readonly KeyHasher? _hasher;
+    private TableEnumerator _elements;
+
+    internal unsafe StreamGroups(TableRoot* groups, KeyHasher? hasher)
+    {
+        _elements = new TableEnumerator(groups);
+        _hasher = hasher;
+    }
+
+    /// <summary>The group that was found last.</summary>
+    public readonly StreamGroup Current => new(_elements.Current, _hasher);
+
+    /// <summary>This, for foreach.</summary>
+    public readonly StreamGroups GetEnumerator() => this;
+
+    /// <summary>Finds the next group; false at the end.</summary>
+    public bool MoveNext() => _elements.MoveNext();
 }
 
 /// <summary>The walk through a stream's nodes.</summary>

@@ -1,0 +1,39 @@
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>
+/// Goes through the pending entries of a group in the order in which XREADGROUP CLAIM takes them: nacked entries as they were released, then the others from
+/// the longest idle on. Entries may be claimed meanwhile, and do not come again.
+/// </summary>
+public unsafe struct IdleEntries
+{
+    private readonly GroupState* _group;
+    private readonly long _deliveredByMs;
+    private readonly ulong _serialEnd;
+    private StreamId _next;
+    private bool _isPastNacked;
+
+    internal IdleEntries(GroupState* group, long deliveredByMs)
+    {
+        _group = group;
+        _deliveredByMs = deliveredByMs;
+        _serialEnd = group->NextSerial;
+    }
+
+    /// <summary>The entry that was found last.</summary>
+    public PendingEntry Current { get; private set; }
+
+    /// <summary>Finds the next entry; false at the end.</summary>
+    public bool MoveNext()
+    {
+        var place = _isPastNacked ? default : new IdTree(&_group->Nacked, null).Seek(_next);
+        if (!place.Exists)
+        {
+            _next = _isPastNacked ? _next : StreamId.Min;
+            _isPastNacked = true;
+            place = new IdTree(&_group->ByTime, null).Seek(_next);
+        }
+
+        Current = new PendingEntry(place);
+        return place.Exists && Current.DeliveredAtMs <= _deliveredByMs && Current.State->Serial < _serialEnd && place.Id.TryNext(out _next);
+    }
+}

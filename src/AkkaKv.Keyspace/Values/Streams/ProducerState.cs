@@ -1,0 +1,92 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>A producer's idempotent ids, as the value of an element whose key is the producer's name. Neither this element nor those of the ids move.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct ProducerState
+{
+    /// <summary>The ids: an <see cref="IdempotentIdState"/> each.</summary>
+    public TableRoot Ids;
+
+    /// <summary>The element of the id that was recorded first.</summary>
+    public byte* Oldest;
+
+    /// <summary>The element of the id that was recorded last.</summary>
+    public byte* Newest;
+
+    /// <summary>The time of the oldest id when expiry last looked, and a serial number. Evicting an id leaves it, so that XADD need not reorder producers.</summary>
+    public StreamId ExpiryKey;
+
+    public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;
+
+    /// <summary>Makes a producer that is in no table yet.</summary>
+    public static EntryBlock Create(NativeHeap heap, ReadOnlySpan<byte> name, StreamId expiryKey)
+    {
+        var element = EntryBlock.Create(heap, name, sizeof(ProducerState), sizeof(ProducerState), expirySpace: false);
+        *Of(element) = new ProducerState { ExpiryKey = expiryKey };
+        return element;
+    }
+
+    /// <summary>Makes a copy that is in no table.</summary>
+    public static EntryBlock Copy(EntryBlock source, NativeHeap heap, KeyHasher hasher)
+    {
+        var copy = Create(heap, source.Key, Of(source)->ExpiryKey);
+        for (var id = new StreamProducer(source).Oldest; id.Exists; id = id.Next)
+            Append(Of(copy), id.Name, id.EntryId, heap, hasher);
+        return copy;
+    }
+
+    /// <summary>Adds an id that is not there.</summary>
+    public static void Append(ProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
+    {
+        var element = EntryBlock.Create(heap, name, sizeof(IdempotentIdState), sizeof(IdempotentIdState), expirySpace: false);
+        *IdempotentIdState.Of(element.Address) = new IdempotentIdState { EntryId = entryId };
+        var table = new HashTable(&producer->Ids, heap, hasher);
+        table.Step();
+        table.Insert(hasher.Hash(name), element);
+        if (producer->Newest == null)
+            producer->Oldest = element.Address;
+        else
+            IdempotentIdState.Of(producer->Newest)->Next = element.Address;
+        producer->Newest = element.Address;
+    }
+
+    /// <summary>Removes an id. Takes constant time for the oldest, which it almost always is.</summary>
+    public static void Remove(ProducerState* producer, byte* element, NativeHeap heap, KeyHasher hasher)
+    {
+        byte* previous = null;
+        for (var at = producer->Oldest; at != element; at = IdempotentIdState.Of(at)->Next)
+            previous = at;
+        var next = IdempotentIdState.Of(element)->Next;
+        if (previous == null)
+            producer->Oldest = next;
+        else
+            IdempotentIdState.Of(previous)->Next = next;
+        if (next == null)
+            producer->Newest = previous;
+        new ElementTable(&producer->Ids, heap, hasher).Remove(new EntryBlock(element).Key);
+    }
+
+    /// <summary>Frees all ids with their table.</summary>
+    public static void FreeIds(EntryBlock element, NativeHeap heap)
+    {
+        var unlimited = int.MaxValue;
+        ElementTable.FreeSome(&Of(element)->Ids, heap, ref unlimited);
+    }
+}
+
+/// <summary>The value of an element whose key is an idempotent id.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct IdempotentIdState
+{
+    /// <summary>The entry that was added with the id.</summary>
+    public StreamId EntryId;
+
+    /// <summary>The element of the producer's next newer id, or null.</summary>
+    public byte* Next;
+
+    public static IdempotentIdState* Of(byte* element) => (IdempotentIdState*)new EntryBlock(element).ValueAddress;
+}

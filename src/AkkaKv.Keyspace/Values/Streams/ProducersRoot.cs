@@ -1,0 +1,92 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>What a stream keeps for idempotent XADD, in a block of its own that other streams do not pay for.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct ProducersRoot
+{
+    // Later than any clock, and exact as a score.
+    private const ulong LatestMs = 1UL << 52;
+
+    /// <summary>The producers by name: a <see cref="ProducerState"/> each. Each has at least one id.</summary>
+    public TableRoot Producers;
+
+    /// <summary>The producers' elements by <see cref="ProducerState.ExpiryKey"/>.</summary>
+    public IdTreeRoot ByExpiry;
+
+    /// <summary>Makes expiry keys unique.</summary>
+    public ulong NextSerial;
+
+    public long IdCount;
+    public long Added;
+    public long Duplicates;
+    public int DurationSeconds;
+    public int MaxSize;
+
+    public readonly IdempotencyState State => new(DurationSeconds, MaxSize, Producers.Count, IdCount, Added, Duplicates);
+
+    public static ProducersRoot* Create(NativeHeap heap)
+    {
+        var root = (ProducersRoot*)heap.Allocate(sizeof(ProducersRoot), out _);
+        *root = default;
+        return root;
+    }
+
+    /// <summary>Whether an entry is a stream with producers.</summary>
+    public static bool HasProducers(EntryBlock entry) => entry.Type == DataType.Stream && Of(entry) != null && Of(entry)->Producers.Count > 0;
+
+    /// <summary>When to look for expired ids of a stream with producers next, Unix milliseconds.</summary>
+    public static long NextExpiryMs(EntryBlock stream) =>
+        (long)Math.Min(new IdTree(&Of(stream)->ByExpiry, null).First.Id.Ms, LatestMs) + (Of(stream)->DurationSeconds * 1000L);
+
+    public static ProducersRoot* Copy(ProducersRoot* source, NativeHeap heap, KeyHasher hasher)
+    {
+        var root = Create(heap);
+        *root = *source;
+        root->Producers = default;
+        root->ByExpiry = default;
+        for (var producers = new TableEnumerator(&source->Producers); producers.MoveNext();)
+        {
+            var copy = ProducerState.Copy(producers.Current, heap, hasher);
+            Insert(root, copy, heap, hasher);
+        }
+
+        return root;
+    }
+
+    /// <summary>Adds a producer that is not there.</summary>
+    public static void Insert(ProducersRoot* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
+    {
+        var table = new HashTable(&root->Producers, heap, hasher);
+        table.Step();
+        table.Insert(hasher.Hash(producer.Key), producer);
+        new IdTree(&root->ByExpiry, heap).Insert(ProducerState.Of(producer)->ExpiryKey, producer.Address);
+    }
+
+    /// <summary>Frees producers until <paramref name="budget"/> is used up; true when none is left. The root itself stays.</summary>
+    public static bool FreeProducers(ProducersRoot* root, NativeHeap heap, ref int budget)
+    {
+        var byExpiry = new IdTree(&root->ByExpiry, heap);
+        while (byExpiry.Count > 0)
+        {
+            var last = byExpiry.Last;
+            if (!ElementTable.FreeSome(&ProducerState.Of(new EntryBlock(last.Value))->Ids, heap, ref budget))
+                return false;
+            byExpiry.Remove(last.Id);
+        }
+
+        if (!ElementTable.FreeSome(&root->Producers, heap, ref budget))
+            return false;
+        root->Producers = default;
+        root->IdCount = 0;
+        return true;
+    }
+
+    /// <summary>Frees a root without producers.</summary>
+    public static void Free(ProducersRoot* root, NativeHeap heap) => heap.Free((byte*)root, SizeClasses.ClassOf(sizeof(ProducersRoot)));
+
+    private static ProducersRoot* Of(EntryBlock stream) => ((StreamRoot*)stream.ValueAddress)->Producers;
+}

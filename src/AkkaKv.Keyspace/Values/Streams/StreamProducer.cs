@@ -1,0 +1,44 @@
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>A producer that uses idempotent XADD, seen in place; valid until the stream changes.</summary>
+public readonly unsafe struct StreamProducer
+{
+    private readonly EntryBlock _element;
+
+    internal StreamProducer(EntryBlock element)
+    {
+        _element = element;
+    }
+
+    /// <summary>The producer's name.</summary>
+    public ReadOnlySpan<byte> Name => _element.Key;
+
+    /// <summary>Number of its idempotent ids.</summary>
+    public long IdCount => ProducerState.Of(_element)->Ids.Count;
+
+    /// <summary>The id that was recorded first.</summary>
+    public IdempotentId Oldest => new(new EntryBlock(ProducerState.Of(_element)->Oldest));
+}
+
+/// <summary>An idempotent id of a producer, seen in place; valid until the stream changes. <c>default</c> stands for none.</summary>
+public readonly unsafe struct IdempotentId
+{
+    private readonly EntryBlock _element;
+
+    internal IdempotentId(EntryBlock element)
+    {
+        _element = element;
+    }
+
+    /// <summary>Whether there is such an id.</summary>
+    public bool Exists => !_element.IsNull;
+
+    /// <summary>The id as the producer gave it.</summary>
+    public ReadOnlySpan<byte> Name => _element.Key;
+
+    /// <summary>The entry that was added with it; that may have been deleted since.</summary>
+    public StreamId EntryId => IdempotentIdState.Of(_element.Address)->EntryId;
+
+    /// <summary>The producer's next newer id.</summary>
+    public IdempotentId Next => new(new EntryBlock(IdempotentIdState.Of(_element.Address)->Next));
+}

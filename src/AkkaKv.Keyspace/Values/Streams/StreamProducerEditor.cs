@@ -1,0 +1,128 @@
+using System.Diagnostics;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>Changes the idempotent ids of a stream's producers, and the limits on them.</summary>
+public readonly unsafe ref struct StreamProducerEditor
+{
+    private readonly ValuePlace _place;
+
+    internal StreamProducerEditor(ValuePlace place)
+    {
+        _place = place;
+    }
+
+    private StreamRoot* Stream => (StreamRoot*)_place.Address;
+
+    private ProducersRoot* Root => Stream->Producers;
+
+    private NativeHeap Heap => _place.Heap;
+
+    private ElementTable Producers => new(&Root->Producers, Heap, _place.Hasher);
+
+    private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
+
+    /// <summary>Sets the limits; both 0 if the server's settings shall apply. A change drops all ids, as in Redis. False if the stream had these limits.</summary>
+    public bool SetLimits(int durationSeconds, int maxSize)
+    {
+        if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
+            return false;
+        _place.BeginChange();
+        if (Root != null && Root->Producers.Count > 0)
+        {
+            for (var producers = Producers.GetEnumerator(); producers.MoveNext();)
+                BeforeChange(producers.Current);
+            _place.ExpiringProducers.Remove(_place.Block.Key);
+        }
+
+        var before = Heap.UsedBytes;
+        if (Root == null)
+            Stream->Producers = ProducersRoot.Create(Heap);
+        var unlimited = int.MaxValue;
+        ProducersRoot.FreeProducers(Root, Heap, ref unlimited);
+        Root->DurationSeconds = durationSeconds;
+        Root->MaxSize = maxSize;
+        Stream->Bytes += Heap.UsedBytes - before;
+        return true;
+    }
+
+    /// <summary>Sets the counters, after <see cref="SetLimits"/>.</summary>
+    public void SetCounters(long added, long duplicates)
+    {
+        _place.BeginChange();
+        Root->Added = added;
+        Root->Duplicates = duplicates;
+    }
+
+    /// <summary>Records an id as its producer's newest, in place of an earlier record of it, and evicts the oldest if there are too many. The stream must have limits.</summary>
+    public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
+    {
+        Debug.Assert(Root != null && Root->MaxSize > 0);
+        _place.BeginChange();
+        var element = Producers.Find(producerName);
+        var isNew = element.IsNull;
+        if (!isNew)
+            BeforeChange(element);
+        var before = Heap.UsedBytes;
+        if (isNew)
+            element = ProducerState.Create(Heap, producerName, new StreamId(entryId.Ms, Root->NextSerial++));
+        var producer = ProducerState.Of(element);
+        var earlier = new ElementTable(&producer->Ids, Heap, _place.Hasher).Find(name);
+        if (!earlier.IsNull)
+            Remove(producer, earlier.Address);
+        ProducerState.Append(producer, name, entryId, Heap, _place.Hasher);
+        if (isNew)
+            ProducersRoot.Insert(Root, element, Heap, _place.Hasher);
+        Root->IdCount++;
+        Root->Added++;
+        if (producer->Ids.Count > Root->MaxSize)
+            Remove(producer, producer->Oldest);
+        Stream->Bytes += Heap.UsedBytes - before;
+        if (isNew)
+            _place.ExpiringProducers.Set(_place.Block.Key, ProducersRoot.NextExpiryMs(_place.Block));
+    }
+
+    /// <summary>Removes some expired ids of the producer that is due first. The stream must be due.</summary>
+    internal void ExpireSome(long nowMs, int budget)
+    {
+        var element = new EntryBlock(ByExpiry.First.Value);
+        var producer = ProducerState.Of(element);
+        _place.BeginChange();
+        BeforeChange(element);
+        var before = Heap.UsedBytes;
+        var expiredUpToMs = (ulong)(nowMs - (Root->DurationSeconds * 1000L));
+        while (budget-- > 0 && producer->Oldest != null && IdempotentIdState.Of(producer->Oldest)->EntryId.Ms <= expiredUpToMs)
+            Remove(producer, producer->Oldest);
+        ByExpiry.Remove(producer->ExpiryKey);
+        if (producer->Oldest == null)
+        {
+            ProducerState.FreeIds(element, Heap);
+            Producers.Remove(element.Key);
+        }
+        else
+        {
+            producer->ExpiryKey = producer->ExpiryKey with { Ms = IdempotentIdState.Of(producer->Oldest)->EntryId.Ms };
+            ByExpiry.Insert(producer->ExpiryKey, element.Address);
+        }
+
+        Stream->Bytes += Heap.UsedBytes - before;
+        if (Root->Producers.Count == 0)
+            _place.ExpiringProducers.Remove(_place.Block.Key);
+        else
+            _place.ExpiringProducers.Set(_place.Block.Key, ProducersRoot.NextExpiryMs(_place.Block));
+    }
+
+    private void Remove(ProducerState* producer, byte* element)
+    {
+        ProducerState.Remove(producer, element, Heap, _place.Hasher);
+        Root->IdCount--;
+    }
+
+    private void BeforeChange(EntryBlock producer)
+    {
+        if (Stream->SnapshotLink != 0)
+            Heap.Walks.BeforeProducerChange(Stream->SnapshotLink, producer);
+    }
+}
