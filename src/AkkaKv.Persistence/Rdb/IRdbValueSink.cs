@@ -94,6 +94,18 @@ public interface IRdbValueSink
     /// <summary>One of the group's pending entries is this consumer's.</summary>
     void OnStreamConsumerPending(RdbStreamId id);
 
+    /// <summary>One of the group's pending entries has no consumer (XNACK). These come after the consumers, in the order of their release.</summary>
+    void OnStreamNacked(RdbStreamId id);
+
+    /// <summary>The stream's limits on idempotent ids; comes after the groups, in the types that have them.</summary>
+    void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize);
+
+    /// <summary>An idempotent id of a producer, and the entry that was added with it. A producer's oldest id comes first.</summary>
+    void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId);
+
+    /// <summary>How many idempotent ids were ever recorded, and how many retries recognized; comes after the ids.</summary>
+    void OnStreamIdempotencyCounters(ulong added, ulong duplicates);
+
     /// <summary>The value that was begun is complete.</summary>
     void EndValue();
 }

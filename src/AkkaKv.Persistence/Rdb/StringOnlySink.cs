@@ -98,6 +98,18 @@ public abstract class StringOnlySink : IRdbSink
     public void OnStreamConsumerPending(RdbStreamId id) => throw new UnreachableException();
 
     /// <inheritdoc/>
+    public void OnStreamNacked(RdbStreamId id) => throw new UnreachableException();
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize) => throw new UnreachableException();
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId) => throw new UnreachableException();
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotencyCounters(ulong added, ulong duplicates) => throw new UnreachableException();
+
+    /// <inheritdoc/>
     public void EndValue() => throw new UnreachableException();
 
     private static RdbRefusedException Refused(string what) => new($"a {what}, which cannot be loaded");

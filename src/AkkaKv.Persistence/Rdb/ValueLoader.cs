@@ -258,7 +258,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs)
     {
         if (!_isSkipped)
-            _stream.AddConsumer(name, seenAtMs);
+            _stream.AddConsumer(name, seenAtMs, activeAtMs);
     }
 
     /// <inheritdoc/>
@@ -266,6 +266,34 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         if (!_isSkipped)
             _stream.AssignPending(id);
+    }
+
+    /// <inheritdoc/>
+    public void OnStreamNacked(RdbStreamId id)
+    {
+        if (!_isSkipped)
+            _stream.AddNacked(id);
+    }
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize)
+    {
+        if (!_isSkipped)
+            _stream.SetIdempotencyLimits(durationSeconds, maxSize);
+    }
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId)
+    {
+        if (!_isSkipped)
+            _stream.AddIdempotentId(producer, name, entryId);
+    }
+
+    /// <inheritdoc/>
+    public void OnStreamIdempotencyCounters(ulong added, ulong duplicates)
+    {
+        if (!_isSkipped)
+            _stream.SetIdempotencyCounters(added, duplicates);
     }
 
     /// <inheritdoc/>

@@ -64,5 +64,13 @@ internal sealed class CountingSink : IRdbSink
 
     public void OnStreamConsumerPending(RdbStreamId id) => Count++;
 
+    public void OnStreamNacked(RdbStreamId id) => Count++;
+
+    public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize) => Count++;
+
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId) => Count++;
+
+    public void OnStreamIdempotencyCounters(ulong added, ulong duplicates) => Count++;
+
     public void EndValue() => Count++;
 }

@@ -47,11 +47,12 @@ internal static class RdbCollections
             + "pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, owns 1000-2"),
         (Key(26, "stream 4", Stream(4)), "stream 4",
             "stream: node 1000-0 has 2, length 2 last 1000-5 first 1000-0 deleted 1000-3 added 7, group g last 1000-2 read -1, "
-            + "pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, owns 1000-2"),
+            + "pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, owns 1000-2, "
+            + "keeps 50 ids for 100, p sent is 1000-0, recorded 7 duplicates 1"),
         (Key(27, "stream 5", Stream(5)), "stream 5",
             "stream: node 1000-0 has 2, length 2 last 1000-5 first 1000-0 deleted 1000-3 added 7, group g last 1000-2 read -1, "
             + "pending 1000-0 at 1600000000000 times 1, pending 1000-2 at 1600000000000 times 3, consumer c seen 1600000000001 active 1600000000002, owns 1000-2, "
-            + "consumer given-back seen 0 active , owns 1000-0"),
+            + "nacked 1000-0, keeps 50 ids for 100, p sent is 1000-0, recorded 7 duplicates 1"),
         (Key(24, "hash metadata", Int64(1_700_000_000_000), Length(2), [0], Texts("f", "v"), [0], Texts("g", "w")), "hash metadata", "hash 2: f=v, g=w"),
         (Key(25, "hash listpack expiry", Int64(0), Text(Listpack("f", "v", "0", "7", "w", "0"))), "hash listpack expiry", "hash 2: f=v, 7=w"),
         (Key(24, "fields expire", Int64(1_700_000_000_000), Length(3), [1], Texts("f", "v"), [0], Texts("g", "w"), [51], Texts("h", "x")),

@@ -131,6 +131,14 @@ internal sealed class RecordingSink : IRdbSink
 
     public void OnStreamConsumerPending(RdbStreamId id) => Add('o', $"owns {Id(id)}");
 
+    public void OnStreamNacked(RdbStreamId id) => Add('k', $"nacked {Id(id)}");
+
+    public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize) => Add('l', $"keeps {maxSize} ids for {durationSeconds}");
+
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId) => Add('i', $"{Latin(producer)} {Latin(name)} is {Id(entryId)}");
+
+    public void OnStreamIdempotencyCounters(ulong added, ulong duplicates) => Add('d', $"recorded {added} duplicates {duplicates}");
+
     public void EndValue()
     {
         Collections[_key] = $"{_type}: {string.Join(", ", _elements)}";
