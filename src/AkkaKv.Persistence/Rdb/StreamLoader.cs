@@ -54,11 +54,14 @@ internal sealed class StreamLoader
             throw new RdbRefusedException("a pending entry of a stream's group that occurs twice");
     }
 
-    public void AddConsumer(ReadOnlySpan<byte> name, long seenAtMs)
+    public void AddConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs)
     {
         if (_group.FindConsumer(name).Exists)
             throw new RdbRefusedException("a consumer of a stream's group that occurs twice");
         _consumer = Editor.Groups.CreateConsumer(_group, name, seenAtMs);
+
+        // Redis makes the same guess for the types without an active time.
+        Editor.Groups.SetActive(_group, _consumer, activeAtMs ?? seenAtMs);
     }
 
     public void AssignPending(RdbStreamId id)
@@ -66,6 +69,35 @@ internal sealed class StreamLoader
         if (!_pending.Remove(Id(id), out var state))
             throw new RdbRefusedException("a consumer of a stream's group with a pending entry that the group does not have");
         Editor.Groups.SetPending(_group, _consumer, Id(id), state.DeliveredAtMs, state.Deliveries);
+    }
+
+    public void AddNacked(RdbStreamId id)
+    {
+        if (!_pending.Remove(Id(id), out var state))
+            throw new RdbRefusedException("a stream's group with a nacked entry that is not pending or has a consumer");
+        Editor.Groups.Nack(_group, Id(id), state.Deliveries);
+    }
+
+    public void SetIdempotencyLimits(ulong durationSeconds, ulong maxSize)
+    {
+        if (durationSeconds is 0 or > IdempotencyState.DurationLimit || maxSize is 0 or > IdempotencyState.SizeLimit)
+            throw new RdbRefusedException("a stream with limits on idempotent ids that are out of range");
+        Editor.Producers.SetLimits((int)durationSeconds, (int)maxSize);
+    }
+
+    public void AddIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId)
+    {
+        if (Editor.View.FindIdempotentId(producer, name).Exists)
+            throw new RdbRefusedException("an idempotent id of a stream's producer that occurs twice");
+        Editor.Producers.Record(producer, name, Id(entryId));
+    }
+
+    public void SetIdempotencyCounters(ulong added, ulong duplicates)
+    {
+        // These types must name limits even for a stream that has none of its own.
+        if (!Editor.View.Idempotency.MustBeSaved)
+            Editor.Producers.SetLimits(0, 0);
+        Editor.Producers.SetCounters((long)Math.Min(added, long.MaxValue), (long)Math.Min(duplicates, long.MaxValue));
     }
 
     /// <summary>The stream is complete.</summary>

@@ -5,30 +5,28 @@ using AkkaKv.Persistence.Rdb.Packed;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads a stream, a unit at a time: nodes, the state, then groups with their pending entries and consumers. See <see cref="RdbValueReader"/> for
+/// Reads a stream, a unit at a time: nodes, the state, then groups with their pending entries and consumers, then producers. See <see cref="RdbValueReader"/> for
 /// what a method that returns false means.
 /// </summary>
 internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const int IdSize = 16;
 
-    /// <summary>Who has the entries that a consumer of Redis 8.8 has given back (XNACK): they are nobody's there, and can be claimed from somebody here.</summary>
-    private static ReadOnlySpan<byte> NameOfGivenBack => "given-back"u8;
-
     private readonly StringReader _first = new(limits);
     private readonly StringReader _second = new(limits);
 
-    private byte _type;
+    private byte[] _producer = [];
     private Unit _unit;
     private bool _hasCounters;
     private bool _hasActiveTime;
-    private bool _hasGivenBack;
+    private bool _hasNacked;
     private bool _hasProducers;
     private ulong _nodes;
     private ulong _groups;
     private ulong _pending;
     private ulong _consumers;
     private ulong _consumerPending;
+    private ulong _nacked;
     private ulong _producers;
     private ulong _sent;
     private RdbStreamId? _lastNode;
@@ -44,7 +42,8 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         ConsumerCount,
         Consumer,
         ConsumerPending,
-        GivenBack,
+        NackedCount,
+        Nacked,
         ProducerCount,
         Producer,
         Sent,
@@ -59,11 +58,10 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (!cursor.TryNumber(out _nodes))
             return false;
-        _type = type;
         _hasCounters = type != RdbValueType.StreamListpacks;
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
-        _hasGivenBack = type >= RdbValueType.StreamListpacks5;
+        _hasNacked = type >= RdbValueType.StreamListpacks5;
         _unit = _nodes > 0 ? Unit.Node : Unit.State;
         _lastNode = _lastEntry = null;
         sink.BeginStream(key, facts);
@@ -79,7 +77,8 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         Unit.ConsumerCount => TryConsumerCount(ref cursor),
         Unit.Consumer => TryConsumer(ref cursor),
         Unit.ConsumerPending => TryConsumerPending(ref cursor),
-        Unit.GivenBack => TryGivenBack(ref cursor),
+        Unit.NackedCount => TryNackedCount(ref cursor),
+        Unit.Nacked => TryNacked(ref cursor),
         _ => TryProducers(ref cursor),
     };
 
@@ -187,59 +186,70 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_consumers > 0)
             _unit = Unit.Consumer;
-        else if (_hasGivenBack)
-            (_unit, _hasGivenBack) = (Unit.GivenBack, false);
+        else if (_hasNacked)
+            _unit = Unit.NackedCount;
         else
             NextGroup();
     }
 
-    private void NextGroup()
-    {
-        _hasGivenBack = _type >= RdbValueType.StreamListpacks5;
-        _unit = _groups > 0 ? Unit.Group : _hasProducers ? Unit.ProducerCount : Unit.Nothing;
-    }
+    private void NextGroup() => _unit = _groups > 0 ? Unit.Group : _hasProducers ? Unit.ProducerCount : Unit.Nothing;
 
-    private bool TryGivenBack(ref RdbCursor cursor)
+    private bool TryNackedCount(ref RdbCursor cursor)
     {
-        if (!cursor.TryNumber(out var count))
+        if (!cursor.TryNumber(out _nacked))
             return false;
-        if (count == 0)
-        {
-            NextGroup();
-            return true;
-        }
-
-        _consumerPending = count;
-        _unit = Unit.ConsumerPending;
-        sink.OnStreamConsumer(NameOfGivenBack, 0, null);
+        NextNacked();
         return true;
     }
 
-    /// <summary>What producers have sent, so that it is not taken twice: passed over, as there are no such producers here.</summary>
+    private bool TryNacked(ref RdbCursor cursor)
+    {
+        if (!cursor.TryBytes(IdSize, out var id))
+            return false;
+        sink.OnStreamNacked(Id(id));
+        _nacked--;
+        NextNacked();
+        return true;
+    }
+
+    private void NextNacked()
+    {
+        if (_nacked > 0)
+            _unit = Unit.Nacked;
+        else
+            NextGroup();
+    }
+
+    /// <summary>The limits on idempotent ids, each producer with its ids, and the counters.</summary>
     private bool TryProducers(ref RdbCursor cursor)
     {
         switch (_unit)
         {
             case Unit.ProducerCount:
-                if (!cursor.TryNumber(out _) || !cursor.TryNumber(out _) || !cursor.TryNumber(out _producers))
+                if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
                     return false;
+                sink.OnStreamIdempotencyLimits(durationSeconds, maxSize);
                 NextProducer();
                 return true;
             case Unit.Producer:
-                if (!_first.TryRead(ref cursor, out _) || !cursor.TryNumber(out _sent))
+                if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
                     return false;
+                _producer = producer.ToArray();
                 _producers--;
                 NextSent();
                 return true;
             case Unit.Sent:
-                if (!_first.TryRead(ref cursor, out _) || !TryId(ref cursor, out _))
+                if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
                     return false;
+                sink.OnStreamIdempotentId(_producer, name, entryId);
                 _sent--;
                 NextSent();
                 return true;
             default:
-                if (!cursor.TryNumber(out _) || !cursor.TryNumber(out _))
+                if (!cursor.TryNumber(out var added) || !cursor.TryNumber(out var duplicates))
                     return false;
+                sink.OnStreamIdempotencyCounters(added, duplicates);
+                _producer = [];
                 _unit = Unit.Nothing;
                 return true;
         }
