@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Keyspace;
 
@@ -39,11 +40,18 @@ internal sealed class Upkeep(CommandEngine engine)
         SurveySlots,
     }
 
+    /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
+    public ClaimWaits ClaimWaits { get; } = new(engine);
+
     /// <summary>A client's request is executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
 
     /// <summary>Several times a second: looks for what only time brings about, and begins.</summary>
-    public void Cron(long nowMs) => DoSlice(nowMs);
+    public void Cron(long nowMs)
+    {
+        DoSlice(nowMs);
+        ClaimWaits.SignalIdle(nowMs);
+    }
 
     /// <summary>The host is about to give the thread to others: does a slice if its share of the time allows.</summary>
     public void EndTurn(long nowMs)
@@ -137,7 +145,8 @@ internal sealed class Upkeep(CommandEngine engine)
         switch (job)
         {
             case Job.Expire:
-                return engine.Expiry.RemoveSome(nowMs);
+                bool hasRemovedIds = IdempotencyCommands.ExpireSome(store, nowMs);
+                return engine.Expiry.RemoveSome(nowMs) || hasRemovedIds;
             case Job.Reclaim when store.ReclaimCount > 0:
                 store.ReclaimSome(ElementsPerRound);
                 return true;
