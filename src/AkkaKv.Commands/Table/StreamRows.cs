@@ -18,6 +18,15 @@ internal static class StreamRows
             Syntax = "key.key group id+",
             Complexity = "O(1)",
         },
+        new("xackdel", -6, "8.2.0", Write | Fast, DeleteCommands.AcknowledgeAndDelete)
+        {
+            Categories = AclCategories.Stream,
+            Keys = [KeySpec.Range("RW update delete", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Acknowledges entries for a consumer group and removes them.",
+            Syntax = "key.key group [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)] IDS=ids{numids.int id+}",
+            Complexity = "O(1)",
+        },
         new("xadd", -5, "5.0.0", Write | DenyOom | Fast, StreamWriteCommands.Add)
         {
             Categories = AclCategories.Stream,
@@ -25,7 +34,7 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Appends an entry to a stream.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key [nomkstream!NOMKSTREAM^6.2.0] [trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}] id_or_auto(auto_id!*|id) field_value{field value}+",
+            Syntax = "key.key [nomkstream!NOMKSTREAM^6.2.0] [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0] [idmp(IDMPAUTO=pid|IDMP=idmp{pid iid})^8.6.0] [trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}] id_or_auto(auto_id!*|id) field_value{field value}+",
             Complexity = "O(1)",
         },
         new("xautoclaim", -6, "6.2.0", Write | Fast, ClaimCommands.ClaimNext)
@@ -36,6 +45,15 @@ internal static class StreamRows
             Summary = "Takes over entries that were pending too long.",
             Tips = "nondeterministic_output",
             Syntax = "key.key group consumer min-idle-time start [COUNT=count.int] [justid!JUSTID]",
+            Complexity = "O(1)",
+        },
+        new("xcfgset", -2, "8.6.0", Write | Fast, IdempotencyCommands.Configure)
+        {
+            Categories = AclCategories.Stream,
+            Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Sets how long a stream keeps idempotent ids, and how many.",
+            Syntax = "key.key [IDMP-DURATION=idmp-duration.int] [IDMP-MAXSIZE=idmp-maxsize.int]",
             Complexity = "O(1)",
         },
         new("xclaim", -6, "5.0.0", Write | Fast, ClaimCommands.Claim)
@@ -55,6 +73,15 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Removes entries.",
             Syntax = "key.key id+",
+            Complexity = "O(1)",
+        },
+        new("xdelex", -5, "8.2.0", Write | Fast, DeleteCommands.Delete)
+        {
+            Categories = AclCategories.Stream,
+            Keys = [KeySpec.Range("RW delete", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Removes entries, with a choice about those that consumer groups still need.",
+            Syntax = "key.key [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)] IDS=ids{numids.int id+}",
             Complexity = "O(1)",
         },
         new("xgroup", -2, "5.0.0", None)
@@ -117,6 +144,15 @@ internal static class StreamRows
                 },
             ],
         },
+        new("xidmprecord", 5, "8.6.2", Write | DenyOom | Fast, IdempotencyCommands.Record)
+        {
+            Categories = AclCategories.Stream,
+            Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Records the idempotent id with which a producer added an entry.",
+            Syntax = "key.key pid iid stream-id",
+            Complexity = "O(1)",
+        },
         new("xinfo", -2, "5.0.0", None)
         {
             Routing = Route.AnyShard,
@@ -169,6 +205,15 @@ internal static class StreamRows
             Syntax = "key.key",
             Complexity = "O(1)",
         },
+        new("xnack", -7, "8.8.0", Write | Fast, NackCommand.Execute)
+        {
+            Categories = AclCategories.Stream,
+            Keys = [KeySpec.Range("RW update", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Releases pending entries so that other consumers can claim them.",
+            Syntax = "key.key group mode(silent!SILENT|fail!FAIL|fatal!FATAL) IDS=ids{numids.int id+} [RETRYCOUNT=count.int] [force!FORCE]",
+            Complexity = "O(1)",
+        },
         new("xpending", -3, "5.0.0", ReadOnly, PendingCommand.Execute)
         {
             Categories = AclCategories.Stream,
@@ -203,7 +248,7 @@ internal static class StreamRows
             Keys = [KeySpec.After("RO access", "STREAMS", 4, last: -1, limit: 2)],
             Routing = Route.ByKeys,
             Summary = "Returns new or pending entries for a consumer of a group, optionally waiting.",
-            Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [noack!NOACK] STREAMS=streams{key.key+ id+}",
+            Syntax = "GROUP=group_consumer{group consumer} [COUNT=count.int] [BLOCK=milliseconds.int] [CLAIM=min-idle-time.int^8.4.0] [noack!NOACK] STREAMS=streams{key.key+ id+}",
             Complexity = "O(M)",
         },
         new("xrevrange", -4, "5.0.0", ReadOnly, RangeCommands.ReverseRange)
@@ -231,7 +276,7 @@ internal static class StreamRows
             Routing = Route.ByKeys,
             Summary = "Removes old entries.",
             Tips = "nondeterministic_output",
-            Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0]}",
+            Syntax = "key.key trim{strategy(maxlen!MAXLEN|minid!MINID^6.2.0) [operator(equal!=|approximately!~)] threshold [LIMIT=count.int^6.2.0] [condition(keepref!KEEPREF|delref!DELREF|acked!ACKED)^8.2.0]}",
             Complexity = "O(N)",
         },
     ];

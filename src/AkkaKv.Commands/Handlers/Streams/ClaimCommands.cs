@@ -29,14 +29,17 @@ internal static class ClaimCommands
 
         ReadOnlySpan<byte> key = context.Args[1];
         bool positionChanged = options.LastId > group.LastId;
+
+        // A replica may take the claim for a delivery and count it. At version 7.0 we propagate no more than Redis does.
+        bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
-            // XREADGROUP is propagated as in Redis 7.0, by an XCLAIM of each new entry that leaves the count out. The receiver counts, or the group's lag would be wrong there.
+            // Redis 7.0 and our earlier releases propagate XREADGROUP by an XCLAIM of each new entry that leaves the count out. The receiver counts, or the group's lag would be wrong there.
             bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _) && claimed == options.LastId;
-            stream.Groups.SetPosition(group, options.LastId, isDelivery ? GroupReading.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
+            stream.Groups.SetPosition(group, options.LastId, isDelivery ? context.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
         }
 
-        StreamConsumer consumer = default;
+        StreamConsumer consumer = OpenEarly(context, stream, group);
         context.PropagateNothing();
         StreamView view = stream.View;
         OpenAggregate array = context.Reply.BeginArray();
@@ -52,8 +55,8 @@ internal static class ClaimCommands
             {
                 if (pending.Exists)
                 {
+                    positionChanged &= pending.IsNacked;
                     Forget(context, stream, group, pending, context.Args[i]);
-                    positionChanged = false;
                 }
 
                 continue;
@@ -64,14 +67,15 @@ internal static class ClaimCommands
                 continue;
             }
 
-            if (pending.Exists && minIdle > 0 && context.NowMs - pending.DeliveredAtMs < minIdle)
+            if (pending.Exists && !pending.IsNacked && minIdle > 0 && context.NowMs - pending.DeliveredAtMs < minIdle)
             {
                 continue;
             }
 
             consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-            long deliveries = options.Deliveries ?? (pending.Exists ? pending.Deliveries : 1) + (options.JustIds ? 0 : 1);
+            long deliveries = options.Deliveries ?? GroupReading.Counted(pending.Exists ? pending.Deliveries : 1, !options.JustIds);
             stream.Groups.SetPending(group, consumer, id, options.DeliveredAtMs, deliveries);
+            stream.Groups.SetActive(group, consumer, context.NowMs);
             Reply(context.Reply, id, entry, options.JustIds);
             written++;
             context.PropagatePending(key, group, consumer.Name, context.Args[i], options.DeliveredAtMs, deliveries);
@@ -79,7 +83,7 @@ internal static class ClaimCommands
             positionChanged = false;
         }
 
-        if (positionChanged)
+        if (positionChanged || correctsCount)
         {
             context.PropagatePosition(key, group);
             context.SignalChanged();
@@ -105,7 +109,7 @@ internal static class ClaimCommands
             return;
         }
 
-        StreamConsumer consumer = default;
+        StreamConsumer consumer = OpenEarly(context, stream, group);
         context.PropagateNothing();
         StreamView view = stream.View;
         OutputBuffer gathered = new();
@@ -126,11 +130,12 @@ internal static class ClaimCommands
                 continue;
             }
 
-            if (minIdle <= 0 || context.NowMs - pending.DeliveredAtMs >= minIdle)
+            if (minIdle <= 0 || pending.IsNacked || context.NowMs - pending.DeliveredAtMs >= minIdle)
             {
                 consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-                long deliveries = pending.Deliveries + (justIds ? 0 : 1);
+                long deliveries = GroupReading.Counted(pending.Deliveries, !justIds);
                 stream.Groups.SetPending(group, consumer, id, context.NowMs, deliveries);
+                stream.Groups.SetActive(group, consumer, context.NowMs);
                 Reply(claimed, id, entry, justIds);
                 written++;
                 count--;
@@ -168,9 +173,19 @@ internal static class ClaimCommands
         return false;
     }
 
+    /// <summary>Since Redis 7.2 a consumer is created and seen even if it claims nothing. Before, that waits for the first claim.</summary>
+    private static StreamConsumer OpenEarly(CommandContext context, in StreamEditor stream, StreamGroup group) =>
+        context.Settings.RepliesAsRedis8 ? context.OpenAndPropagateConsumer(stream, group, context.Args[1], context.Args[3]) : default;
+
     /// <summary>An entry that is not there any more stops being pending; replicas find that out when they are told to claim it.</summary>
     private static void Forget(CommandContext context, in StreamEditor stream, StreamGroup group, PendingEntry pending, ReadOnlySpan<byte> idText)
     {
+        if (pending.IsNacked)
+        {
+            context.Acknowledge(stream, group, pending.Id);
+            return;
+        }
+
         context.PropagatePending(context.Args[1], group, pending.Consumer.Name, idText, pending.DeliveredAtMs, pending.Deliveries);
         context.SignalChanged();
         stream.Groups.RemovePending(group, pending.Id);

@@ -41,10 +41,16 @@ internal static class GroupCommands
             context.SignalModified(key);
         }
 
-        if (!stream.Groups.TryCreate(context.Args[3], id, entriesRead, out _))
+        long limited = Limited(context, stream.View, entriesRead);
+        if (!stream.Groups.TryCreate(context.Args[3], id, limited, out StreamGroup group))
         {
             context.Reply.Error("BUSYGROUP Consumer Group name already exists"u8);
             return;
+        }
+
+        if (limited != entriesRead)
+        {
+            PropagateCreation(context, group);
         }
 
         context.SignalChanged();
@@ -72,7 +78,13 @@ internal static class GroupCommands
             return;
         }
 
-        stream.Groups.SetPosition(group, id, entriesRead);
+        // After a wrong ENTRIESREAD a master may count beyond the limit, and its replicas must have the same count.
+        stream.Groups.SetPosition(group, id, context.IsReplicated ? entriesRead : Limited(context, stream.View, entriesRead));
+        if (group.EntriesRead != entriesRead)
+        {
+            context.PropagatePosition(context.Args[2], group);
+        }
+
         context.SignalChanged();
         context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xgroup-setid"u8, context.Args[2]);
         context.Reply.Ok();
@@ -180,6 +192,23 @@ internal static class GroupCommands
         string container = StreamReplies.Shown(context.Args[0]).ToUpperInvariant();
         context.Reply.Error(
             $"ERR unknown subcommand or wrong number of arguments for '{StreamReplies.Shown(context.Args[1])}'. Try {container} HELP.");
+    }
+
+    /// <summary>Redis 8 lets no group have read more entries than were ever added. Older replicas do not know that, so they are told the result.</summary>
+    private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
+        context.Settings.RepliesAsRedis8 ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;
+
+    private static void PropagateCreation(CommandContext context, StreamGroup group)
+    {
+        context.PropagateInstead(8);
+        context.PropagateArgument("XGROUP"u8);
+        context.PropagateArgument("CREATE"u8);
+        context.PropagateArgument(context.Args[2]);
+        context.PropagateArgument(group.Name);
+        context.PropagateId(group.LastId);
+        context.PropagateArgument("MKSTREAM"u8);
+        context.PropagateArgument("ENTRIESREAD"u8);
+        context.PropagateArgument(group.EntriesRead);
     }
 
     private static void ReplyMissingKey(CommandContext context) => context.Reply.Error(

@@ -6,43 +6,62 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>How XREADGROUP answers one stream.</summary>
 internal static class GroupReading
 {
-    /// <summary>How many entries a group has read once it has been given the next one.</summary>
-    public static long EntriesReadWith(in StreamView view, StreamGroup group, StreamId next) =>
-        group.EntriesRead != StreamGroup.UnknownRead && !view.HasDeletedFrom(next) ? group.EntriesRead + 1
-        : view.EntriesAdded > 0 ? view.AddedUpTo(next)
-        : group.EntriesRead;
+    /// <summary>A count of deliveries, with one more if asked. It stays at the maximum, which XNACK FATAL sets.</summary>
+    public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
 
-    /// <summary>Entries that the group has not seen; from now on they are pending at the consumer.</summary>
+    /// <summary>Whether CLAIM finds an entry that was last delivered at a time or before.</summary>
+    public static bool HasIdle(in StreamEditor stream, StreamGroup group, long deliveredByMs)
+    {
+        for (IdleEntries idle = stream.Groups.DeliveredBy(group, deliveredByMs); idle.MoveNext();)
+        {
+            if (stream.View.Contains(idle.Current.Id))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>With CLAIM the idle entries, then those that the group has not seen; from now on they are pending at the consumer.</summary>
     public static void ReplyNew(
-        CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count, bool noAck)
+        CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
     {
         StreamView view = stream.View;
-        StreamRange range = view.Range(start, StreamId.Max);
         OpenAggregate array = context.Reply.BeginArray();
-        long written = 0;
-        bool advanced = false;
-        while ((count == 0 || written < count) && range.MoveNext())
+        long written = request.Claims ? ReplyIdle(context, key, stream, group, consumer, request.MinIdleMs, count) : 0;
+        long claimed = written;
+        bool hasMore = group.LastId.TryNext(out StreamId start);
+        StreamRange range = view.Range(start, StreamId.Max);
+        while (hasMore && (count == 0 || written < count) && range.MoveNext())
         {
             StreamEntry entry = range.Current;
-            StreamId id = entry.Id;
-            if (id > group.LastId)
+            stream.Groups.SetPosition(group, entry.Id, context.EntriesReadWith(view, group, entry.Id));
+            if (request.Claims)
             {
-                stream.Groups.SetPosition(group, id, EntriesReadWith(view, group, id));
-                advanced = true;
+                context.Reply.ClaimedEntry(entry, idleMs: 0, deliveries: 0);
+            }
+            else
+            {
+                context.Reply.StreamEntry(entry);
             }
 
-            context.Reply.StreamEntry(entry);
-            if (!noAck)
+            if (!request.NoAck)
             {
-                stream.Groups.SetPending(group, consumer, id, context.NowMs, deliveries: 1);
-                context.PropagatePending(key, group, consumer.Name, id, context.NowMs, deliveries: 1);
+                stream.Groups.SetPending(group, consumer, entry.Id, context.NowMs, deliveries: 1);
+                context.PropagatePending(key, group, consumer.Name, entry.Id, context.NowMs, deliveries: 1);
             }
 
             written++;
         }
 
-        // Otherwise what tells that the entries are pending tells this too.
-        if (advanced && noAck)
+        if ((request.NoAck ? claimed : written) > 0)
+        {
+            stream.Groups.SetActive(group, consumer, context.NowMs);
+        }
+
+        // XCLAIM moves the group's position too, but a Redis replica would lose count of the entries read.
+        if (written > claimed)
         {
             context.PropagatePosition(key, group);
         }
@@ -52,7 +71,7 @@ internal static class GroupReading
 
     /// <summary>Entries that are pending at the consumer, delivered once more; null instead of the fields of one that is not there any more.</summary>
     public static void ReplyHistory(
-        CommandContext context, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
+        CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
     {
         StreamView view = stream.View;
         OpenAggregate array = context.Reply.BeginArray();
@@ -62,7 +81,12 @@ internal static class GroupReading
             if (view.TryGetEntry(pending.Id, out StreamEntry entry))
             {
                 context.Reply.StreamEntry(entry);
-                stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, pending.Deliveries + 1);
+                stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, Counted(pending.Deliveries));
+                if (context.Settings.RepliesAsRedis8)
+                {
+                    // Redis does not propagate this, so its replicas count too few deliveries. At version 7.0 we propagate what Redis does.
+                    context.PropagatePending(key, group, consumer.Name, pending.Id, context.NowMs, pending.Deliveries);
+                }
             }
             else
             {
@@ -75,5 +99,28 @@ internal static class GroupReading
         }
 
         context.Reply.EndArray(array, written);
+    }
+
+    /// <summary>Claims idle entries and returns how many. Deleted entries are skipped and stay pending.</summary>
+    private static long ReplyIdle(
+        CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long minIdleMs, long count)
+    {
+        long written = 0;
+        for (IdleEntries idle = stream.Groups.DeliveredBy(group, context.NowMs - minIdleMs); (count == 0 || written < count) && idle.MoveNext();)
+        {
+            PendingEntry pending = idle.Current;
+            if (!stream.View.TryGetEntry(pending.Id, out StreamEntry entry))
+            {
+                continue;
+            }
+
+            long deliveries = Counted(pending.Deliveries);
+            context.Reply.ClaimedEntry(entry, context.NowMs - pending.DeliveredAtMs, pending.Deliveries);
+            stream.Groups.SetPending(group, consumer, entry.Id, context.NowMs, deliveries);
+            context.PropagatePending(key, group, consumer.Name, entry.Id, context.NowMs, deliveries);
+            written++;
+        }
+
+        return written;
     }
 }

@@ -108,15 +108,15 @@ internal static class PendingCommand
         for (; written < count && entry.Exists && entry.Id <= end; entry = entry.Next)
         {
             long idle = context.NowMs - entry.DeliveredAtMs;
-            if (minIdle != 0 && idle < minIdle)
+            if (minIdle != 0 && !entry.IsNacked && idle < minIdle)
             {
                 continue;
             }
 
             context.Reply.Array(4);
             context.Reply.Id(entry.Id);
-            context.Reply.Bulk(entry.Consumer.Name);
-            context.Reply.Integer(Math.Max(idle, 0));
+            context.Reply.Bulk(entry.IsNacked ? default : entry.Consumer.Name);
+            context.Reply.Integer(entry.IsNacked ? -1 : Math.Max(idle, 0));
             context.Reply.Integer(entry.Deliveries);
             written++;
         }

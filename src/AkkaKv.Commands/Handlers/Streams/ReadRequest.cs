@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>The arguments of XREAD and XREADGROUP: [GROUP group consumer] [COUNT n] [BLOCK ms] [NOACK] STREAMS key… id….</summary>
+/// <summary>The arguments of XREAD and XREADGROUP: [GROUP group consumer] [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
 internal struct ReadRequest
 {
     /// <summary>Whether it is XREADGROUP.</summary>
@@ -24,6 +24,12 @@ internal struct ReadRequest
 
     /// <summary>What is delivered counts as acknowledged.</summary>
     public bool NoAck;
+
+    /// <summary>Pending entries are claimed before new ones are read.</summary>
+    public bool Claims;
+
+    /// <summary>How long they must have been idle.</summary>
+    public long MinIdleMs;
 
     /// <summary>The argument with the first key.</summary>
     public int FirstKey;
@@ -59,17 +65,36 @@ internal struct ReadRequest
     }
 
     /// <summary>Behind which entry of each stream reading begins: <see cref="StreamId.Max"/> for what the group has not seen. On failure the error is written.</summary>
-    public readonly bool TryReadIds(CommandContext context, Span<StreamId> ids)
+    /// <param name="context">The command.</param>
+    /// <param name="ids">Gets the ids.</param>
+    /// <param name="hasWaited">The ids were read before, and <c>$</c> still means what it meant then.</param>
+    public readonly bool TryReadIds(CommandContext context, Span<StreamId> ids, bool hasWaited = false)
     {
         for (int i = 0; i < KeyCount; i++)
         {
-            if (!context.TryRead(context.Args[FirstKey + i], DataType.Stream, out Entry entry) || !TryReadId(context, i, entry, out ids[i]))
+            if (!context.TryRead(context.Args[FirstKey + i], DataType.Stream, out Entry entry) || !TryReadId(context, i, entry, out StreamId id))
             {
                 return false;
             }
+
+            ids[i] = hasWaited && IsText(context.Args[FirstKey + KeyCount + i], "$"u8) ? ids[i] : id;
         }
 
         return true;
+    }
+
+    /// <summary>Whether an id is <c>+</c>.</summary>
+    public readonly bool AsksForLastEntry(CommandContext context)
+    {
+        for (int i = FirstKey + KeyCount; i < context.Args.Count; i++)
+        {
+            if (IsText(context.Args[i], "+"u8))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private readonly bool TryReadId(CommandContext context, int number, Entry entry, out StreamId id)
@@ -95,6 +120,13 @@ internal struct ReadRequest
             return !IsForGroup;
         }
 
+        if (IsText(context.Args[argument], "+"u8) && (!IsForGroup || context.Settings.RepliesAsRedis8))
+        {
+            id = entry.Exists && context.Database.ReadStream(entry).LastPresentId.TryPrevious(out StreamId previous) ? previous : StreamId.Min;
+            return !IsForGroup
+                || Refuse(context, "ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The + ID would just return an empty result set."u8);
+        }
+
         if (IsText(context.Args[argument], ">"u8))
         {
             if (!IsForGroup)
@@ -113,8 +145,8 @@ internal struct ReadRequest
         int left = context.Args.Count - index - 1;
         if (left > 0 && context.IsWord(index, "BLOCK"u8))
         {
-            // Other commands do not wait in a script; these two are refused there.
-            if (context.IsInScript)
+            // Other commands do not wait in a script; Redis 7.0 refuses these two there.
+            if (context.IsInScript && !context.Settings.RepliesAsRedis8)
             {
                 context.Reply.Error($"ERR {ErrorText.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");
                 return false;
@@ -122,6 +154,15 @@ internal struct ReadRequest
 
             Waits = true;
             return context.TryReadTimeoutMilliseconds(++index, out DeadlineMs);
+        }
+
+        if (left > 0 && context.IsWord(index, "CLAIM"u8) && (IsForGroup || context.Settings.RepliesAsRedis8))
+        {
+            Claims = true;
+            return IsForGroup
+                ? ClaimCommands.TryReadNumber(context, ++index, "ERR min-idle-time is not an integer or out of range"u8, out MinIdleMs)
+                    && (MinIdleMs >= 0 || Refuse(context, "ERR min-idle-time must be a positive integer"u8))
+                : Refuse(context, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
         if (left > 0 && context.IsWord(index, "COUNT"u8))
@@ -140,7 +181,10 @@ internal struct ReadRequest
                 return true;
             }
 
-            return Refuse(context, "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8);
+            ReadOnlySpan<byte> error = !context.Settings.RepliesAsRedis8 ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8
+                : IsForGroup ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."u8
+                : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified."u8;
+            return Refuse(context, error);
         }
 
         if (left > 1 && context.IsWord(index, "GROUP"u8))

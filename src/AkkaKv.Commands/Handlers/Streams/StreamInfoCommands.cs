@@ -60,7 +60,7 @@ internal static class StreamInfoCommands
             reply.Integer(group.PendingCount);
             reply.Bulk("last-delivered-id"u8);
             reply.Id(group.LastId);
-            ReplyProgress(reply, stream, group);
+            ReplyProgress(context, stream, group);
         }
     }
 
@@ -83,13 +83,18 @@ internal static class StreamInfoCommands
         context.Reply.Array(group.ConsumerCount);
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
-            context.Reply.Map(3);
+            context.Reply.Map(context.Settings.RepliesAsRedis8 ? 4 : 3);
             context.Reply.Bulk("name"u8);
             context.Reply.Bulk(consumer.Name);
             context.Reply.Bulk("pending"u8);
             context.Reply.Integer(consumer.PendingCount);
             context.Reply.Bulk("idle"u8);
             context.Reply.Integer(Math.Max(context.NowMs - consumer.SeenAtMs, 0));
+            if (context.Settings.RepliesAsRedis8)
+            {
+                context.Reply.Bulk("inactive"u8);
+                context.Reply.Integer(consumer.ActiveAtMs == StreamConsumer.NeverActive ? -1 : Math.Max(context.NowMs - consumer.ActiveAtMs, 0));
+            }
         }
     }
 
@@ -111,8 +116,11 @@ internal static class StreamInfoCommands
         return true;
     }
 
-    private static void ReplyState(ReplyWriter reply, StreamView stream)
+    /// <summary>Begins the map, to which the caller adds <paramref name="moreFields"/>.</summary>
+    private static void ReplyState(CommandContext context, StreamView stream, int moreFields)
     {
+        ReplyWriter reply = context.Reply;
+        reply.Map((context.Settings.RepliesAsRedis8 ? 13 : 7) + moreFields);
         reply.Bulk("length"u8);
         reply.Integer(stream.Length);
         reply.Bulk("radix-tree-keys"u8);
@@ -127,13 +135,32 @@ internal static class StreamInfoCommands
         reply.Integer(stream.EntriesAdded);
         reply.Bulk("recorded-first-entry-id"u8);
         reply.Id(stream.FirstId);
+        if (context.Settings.RepliesAsRedis8)
+        {
+            ReplyIdempotency(reply, context.IdempotencyOf(stream));
+        }
+    }
+
+    private static void ReplyIdempotency(ReplyWriter reply, in IdempotencyState state)
+    {
+        reply.Bulk("idmp-duration"u8);
+        reply.Integer(state.DurationSeconds);
+        reply.Bulk("idmp-maxsize"u8);
+        reply.Integer(state.MaxSize);
+        reply.Bulk("pids-tracked"u8);
+        reply.Integer(state.ProducerCount);
+        reply.Bulk("iids-tracked"u8);
+        reply.Integer(state.IdCount);
+        reply.Bulk("iids-added"u8);
+        reply.Integer(state.Added);
+        reply.Bulk("iids-duplicates"u8);
+        reply.Integer(state.Duplicates);
     }
 
     private static void ReplyShort(CommandContext context, StreamView stream)
     {
         ReplyWriter reply = context.Reply;
-        reply.Map(10);
-        ReplyState(reply, stream);
+        ReplyState(context, stream, moreFields: 3);
         reply.Bulk("groups"u8);
         reply.Integer(stream.GroupCount);
         reply.Bulk("first-entry"u8);
@@ -157,39 +184,52 @@ internal static class StreamInfoCommands
     private static void ReplyFull(CommandContext context, StreamView stream, long count)
     {
         ReplyWriter reply = context.Reply;
-        reply.Map(9);
-        ReplyState(reply, stream);
+        ReplyState(context, stream, moreFields: 2);
         reply.Bulk("entries"u8);
         reply.StreamRange(stream.Range(StreamId.Min, StreamId.Max), count);
         reply.Bulk("groups"u8);
         reply.Array(stream.GroupCount);
         foreach (StreamGroup group in stream.GroupsByName())
         {
-            ReplyFull(reply, stream, group, count);
+            ReplyFull(context, stream, group, count);
         }
     }
 
-    private static void ReplyFull(ReplyWriter reply, StreamView stream, StreamGroup group, long count)
+    private static void ReplyFull(CommandContext context, StreamView stream, StreamGroup group, long count)
     {
-        reply.Map(7);
+        ReplyWriter reply = context.Reply;
+        bool isRedis8 = context.Settings.RepliesAsRedis8;
+        reply.Map(isRedis8 ? 8 : 7);
         reply.Bulk("name"u8);
         reply.Bulk(group.Name);
         reply.Bulk("last-delivered-id"u8);
         reply.Id(group.LastId);
-        ReplyProgress(reply, stream, group);
+        ReplyProgress(context, stream, group);
         reply.Bulk("pel-count"u8);
         reply.Integer(group.PendingCount);
+        if (isRedis8)
+        {
+            reply.Bulk("nacked-count"u8);
+            reply.Integer(group.NackedCount);
+        }
+
         reply.Bulk("pending"u8);
         ReplyPending(reply, group.SeekPending(StreamId.Min), Limited(group.PendingCount, count), withConsumer: true);
         reply.Bulk("consumers"u8);
         reply.Array(group.ConsumerCount);
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
-            reply.Map(4);
+            reply.Map(isRedis8 ? 5 : 4);
             reply.Bulk("name"u8);
             reply.Bulk(consumer.Name);
             reply.Bulk("seen-time"u8);
             reply.Integer(consumer.SeenAtMs);
+            if (isRedis8)
+            {
+                reply.Bulk("active-time"u8);
+                reply.Integer(consumer.ActiveAtMs);
+            }
+
             reply.Bulk("pel-count"u8);
             reply.Integer(consumer.PendingCount);
             reply.Bulk("pending"u8);
@@ -208,7 +248,7 @@ internal static class StreamInfoCommands
             reply.Id(entry.Id);
             if (withConsumer)
             {
-                reply.Bulk(entry.Consumer.Name);
+                reply.Bulk(entry.IsNacked ? default : entry.Consumer.Name);
             }
 
             reply.Integer(entry.DeliveredAtMs);
@@ -216,8 +256,9 @@ internal static class StreamInfoCommands
         }
     }
 
-    private static void ReplyProgress(ReplyWriter reply, StreamView stream, StreamGroup group)
+    private static void ReplyProgress(CommandContext context, StreamView stream, StreamGroup group)
     {
+        ReplyWriter reply = context.Reply;
         reply.Bulk("entries-read"u8);
         if (group.EntriesRead == StreamGroup.UnknownRead)
         {
@@ -229,7 +270,7 @@ internal static class StreamInfoCommands
         }
 
         reply.Bulk("lag"u8);
-        if (stream.TryGetLag(group, out long lag))
+        if (context.TryGetLag(stream, group, out long lag))
         {
             reply.Integer(lag);
         }

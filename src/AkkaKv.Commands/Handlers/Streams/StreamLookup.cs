@@ -9,11 +9,11 @@ internal static class StreamLookup
     /// <summary>
     /// A group that must be there, its key the first argument and its name the second. False: it is not, or the key holds something else, and the error is written.
     /// </summary>
-    public static bool TryFindGroup(this CommandContext context, out StreamEditor stream, out StreamGroup group)
+    public static bool TryFindGroup(this CommandContext context, out StreamEditor stream, out StreamGroup group, bool countsAsRead = true)
     {
         stream = default;
         group = default;
-        if (!context.TryRead(context.Args[1], DataType.Stream, out Entry entry))
+        if (!(countsAsRead ? context.TryRead(context.Args[1], DataType.Stream, out Entry entry) : context.TryWrite(context.Args[1], DataType.Stream, out entry)))
         {
             return false;
         }
@@ -49,6 +49,18 @@ internal static class StreamLookup
         consumer = stream.Groups.CreateConsumer(group, name, context.NowMs);
         context.SignalChanged();
         context.NotifyKeyspaceEvent(Parameters.KeyspaceEvents.Stream, "xgroup-createconsumer"u8, key);
+        return consumer;
+    }
+
+    /// <summary>As <see cref="OpenConsumer"/> where no delivery may follow to tell replicas of a new consumer.</summary>
+    public static StreamConsumer OpenAndPropagateConsumer(this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
+    {
+        StreamConsumer consumer = context.OpenConsumer(stream, group, key, name, out bool isNew);
+        if (isNew)
+        {
+            context.PropagateConsumer(key, group, name);
+        }
+
         return consumer;
     }
 

@@ -47,6 +47,15 @@ internal static class StreamPropagation
         context.PropagateArgument(group.EntriesRead);
     }
 
+    /// <summary>An entry was deleted from the stream whose key is the first argument.</summary>
+    public static void PropagateDeletion(this CommandContext context, StreamId id)
+    {
+        context.PropagateInstead(3);
+        context.PropagateArgument("XDEL"u8);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateId(id);
+    }
+
     /// <summary>A consumer was created.</summary>
     public static void PropagateConsumer(this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer)
     {

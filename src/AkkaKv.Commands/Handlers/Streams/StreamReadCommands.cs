@@ -14,7 +14,7 @@ internal static class StreamReadCommands
     /// <summary>XREAD [COUNT n] [BLOCK ms] STREAMS key… id….</summary>
     public static void Read(CommandContext context) => Read(context, isForGroup: false);
 
-    /// <summary>XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [NOACK] STREAMS key… id….</summary>
+    /// <summary>XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
     public static void ReadForGroup(CommandContext context) => Read(context, isForGroup: true);
 
     /// <summary>Writes a stream's key and its entries behind one, and for a group notes who got them.</summary>
@@ -41,43 +41,30 @@ internal static class StreamReadCommands
 
         if (isHistory)
         {
-            GroupReading.ReplyHistory(context, stream, group, consumer, start, count);
+            GroupReading.ReplyHistory(context, key, stream, group, consumer, start, count);
         }
         else
         {
-            GroupReading.ReplyNew(context, key, stream, group, consumer, start, count, request.NoAck);
+            GroupReading.ReplyNew(context, request, key, stream, group, consumer, count);
         }
 
         context.SignalChanged();
     }
 
-    private static void Read(CommandContext context, bool isForGroup)
+    /// <summary>Replies with what the streams have behind the ids. False: they have nothing, and no reply is written.</summary>
+    internal static bool TryReply(CommandContext context, ReadRequest request, ReadOnlySpan<StreamId> ids)
     {
-        if (isForGroup)
-        {
-            // Replicas are told who got what.
-            context.PropagateNothing();
-        }
-
-        if (!ReadRequest.TryRead(context, isForGroup, out ReadRequest request))
-        {
-            return;
-        }
-
-        Span<StreamId> ids = request.KeyCount <= FewStreams ? stackalloc StreamId[FewStreams] : new StreamId[request.KeyCount];
-        ids = ids[..request.KeyCount];
-        if (!request.TryReadIds(context, ids))
-        {
-            return;
-        }
-
         OpenAggregate streams = default;
         int written = 0;
         for (int i = 0; i < request.KeyCount; i++)
         {
             ReadOnlySpan<byte> key = context.Args[request.FirstKey + i];
             Entry entry = context.LookupRead(key);
-            if (!entry.Exists || !HasSomething(context, request, entry, ref ids[i], out bool isHistory))
+            bool isHistory = request.IsForGroup && ids[i] != StreamId.Max;
+
+            // As in Redis, reading the history of one stream turns CLAIM off for the streams behind it too.
+            request.Claims &= !isHistory;
+            if (!entry.Exists || !HasSomething(context, request, key, entry, ids[i]))
             {
                 continue;
             }
@@ -97,9 +84,10 @@ internal static class StreamReadCommands
 
         if (written == 0)
         {
-            Wait(context, request, ids);
+            return false;
         }
-        else if (context.Reply.RespVersion == 2)
+
+        if (context.Reply.RespVersion == 2)
         {
             context.Reply.EndArray(streams, written);
         }
@@ -107,26 +95,49 @@ internal static class StreamReadCommands
         {
             context.Reply.EndMap(streams, written);
         }
+
+        return true;
     }
 
-    /// <summary>Whether a stream is answered at once; for a group <paramref name="behind"/> becomes what it has seen.</summary>
-    private static bool HasSomething(CommandContext context, in ReadRequest request, Entry entry, ref StreamId behind, out bool isHistory)
+    private static void Read(CommandContext context, bool isForGroup)
     {
-        StreamView stream = context.Database.ReadStream(entry);
-        isHistory = request.IsForGroup && behind != StreamId.Max;
-        if (isHistory)
+        if (isForGroup)
         {
-            return true;
+            // Replicas are told who got what.
+            context.PropagateNothing();
         }
 
-        StreamId seen = request.IsForGroup ? stream.FindGroup(context.Args[request.GroupArgument]).LastId : behind;
-        if (stream.Length == 0 || stream.LastPresentId <= seen)
+        if (!ReadRequest.TryRead(context, isForGroup, out ReadRequest request))
         {
-            return false;
+            return;
         }
 
-        behind = seen;
-        return true;
+        Span<StreamId> ids = request.KeyCount <= FewStreams ? stackalloc StreamId[FewStreams] : new StreamId[request.KeyCount];
+        ids = ids[..request.KeyCount];
+        if (request.TryReadIds(context, ids) && !TryReply(context, request, ids))
+        {
+            Wait(context, request, ids);
+        }
+    }
+
+    /// <summary>Whether a stream is answered at once. Since Redis 7.2 asking that creates the consumer.</summary>
+    private static bool HasSomething(CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
+    {
+        StreamView view = context.Database.ReadStream(entry);
+        if (!request.IsForGroup)
+        {
+            return view.Length > 0 && view.LastPresentId > behind;
+        }
+
+        StreamGroup group = view.FindGroup(context.Args[request.GroupArgument]);
+        if (context.Settings.RepliesAsRedis8)
+        {
+            context.OpenAndPropagateConsumer(context.Database.EditStream(entry), group, key, context.Args[request.GroupArgument + 1]);
+        }
+
+        return behind != StreamId.Max
+            || (view.Length > 0 && view.LastPresentId > group.LastId)
+            || (request.Claims && GroupReading.HasIdle(context.Database.EditStream(entry), group, context.NowMs - request.MinIdleMs));
     }
 
     private static void Wait(CommandContext context, in ReadRequest request, ReadOnlySpan<StreamId> ids)
@@ -137,6 +148,13 @@ internal static class StreamReadCommands
             return;
         }
 
-        context.WaitForKeys(new StreamWait(request, ids.ToArray()), request.FirstKey, request.KeyCount, request.DeadlineMs);
+        KeyWait wait = context.Settings.RepliesAsRedis8 || request.Claims || request.AsksForLastEntry(context)
+            ? new RepeatingStreamWait(request, ids.ToArray())
+            : new StreamWait(request, ids.ToArray());
+        context.WaitForKeys(wait, request.FirstKey, request.KeyCount, request.DeadlineMs);
+        if (request.Claims && context.MayWait)
+        {
+            context.Engine.Upkeep.ClaimWaits.Add(context.Session, request, wait);
+        }
     }
 }

@@ -18,13 +18,16 @@ internal static class StreamReplies
     public static void StreamEntry(this ReplyWriter reply, StreamEntry entry)
     {
         reply.Array(2);
-        reply.Id(entry.Id);
-        reply.Array(entry.FieldCount * 2);
-        foreach (StreamField field in entry)
-        {
-            reply.Bulk(field.Name);
-            reply.Bulk(field.Value);
-        }
+        IdAndFields(reply, entry);
+    }
+
+    /// <summary>An entry as XREADGROUP CLAIM gives it: also how long it was idle, and how often it was delivered before.</summary>
+    public static void ClaimedEntry(this ReplyWriter reply, StreamEntry entry, long idleMs, long deliveries)
+    {
+        reply.Array(4);
+        IdAndFields(reply, entry);
+        reply.Integer(idleMs);
+        reply.Integer(deliveries);
     }
 
     /// <summary>An array of the entries of a range, at most <paramref name="count"/>; 0: all.</summary>
@@ -50,4 +53,15 @@ internal static class StreamReplies
 
     /// <summary>A name as Redis repeats it in an error: a zero byte ends it.</summary>
     public static string Shown(ReadOnlySpan<byte> name) => ErrorText.Shown(name, max: int.MaxValue);
+
+    private static void IdAndFields(ReplyWriter reply, StreamEntry entry)
+    {
+        reply.Id(entry.Id);
+        reply.Array(entry.FieldCount * 2);
+        foreach (StreamField field in entry)
+        {
+            reply.Bulk(field.Name);
+            reply.Bulk(field.Value);
+        }
+    }
 }

@@ -10,7 +10,7 @@ internal static class StreamWriteCommands
 {
     private static ReadOnlySpan<byte> IdTooSmall => "ERR The ID specified in XADD is equal or smaller than the target stream top item"u8;
 
-    /// <summary>XADD key [NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value…: the entry's id.</summary>
+    /// <summary>XADD key [NOMKSTREAM] [KEEPREF | DELREF | ACKED] [IDMPAUTO producer | IDMP producer id] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value…: the entry's id.</summary>
     public static void Add(CommandContext context)
     {
         if (!TrimOptions.TryReadForAdd(context, out TrimOptions options))
@@ -45,6 +45,13 @@ internal static class StreamWriteCommands
 
         StreamEditor stream = Open(context, key, entry);
         ArgumentFields fields = new(context.Args, firstField);
+        ReadOnlySpan<byte> producer = options.ProducerArgument > 0 ? context.Args[options.ProducerArgument] : default;
+        ReadOnlySpan<byte> idempotentId = producer.IsEmpty ? default : IdempotentIdOf(context, options, fields, stackalloc byte[ContentId.Size]);
+        if (!producer.IsEmpty && context.TryReplyDuplicate(stream, options, idempotentId))
+        {
+            return;
+        }
+
         if (!TryChooseId(context, stream.View.LastId, options, out StreamId id))
         {
             return;
@@ -57,21 +64,32 @@ internal static class StreamWriteCommands
         }
 
         stream.Add(id, fields);
+        if (!options.IsKnownToRedis70)
+        {
+            // The trim is propagated last: Redis records an idempotent id only while its entry exists.
+            PropagatePlain(context, id, firstField);
+        }
+
+        if (!producer.IsEmpty)
+        {
+            context.RecordIdempotentId(stream, producer, idempotentId, id);
+        }
+
         context.Reply.Id(id);
         context.SignalModified(key);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xadd"u8, key);
-        if (options.Trims && stream.Trim(options.Trim) > 0)
+        if (options.Trims && Trim(context, stream, options) > 0)
         {
             context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xtrim"u8, key);
         }
 
-        if (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence)
+        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence))
         {
             Propagate(context, options, stream.View, id);
         }
     }
 
-    /// <summary>XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count]: how many entries went.</summary>
+    /// <summary>XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]: how many entries went.</summary>
     public static void Trim(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -84,11 +102,11 @@ internal static class StreamWriteCommands
         if (entry.Exists)
         {
             StreamEditor stream = context.Database.EditStream(entry);
-            deleted = stream.Trim(options.Trim);
+            deleted = Trim(context, stream, options);
             if (deleted > 0)
             {
                 context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xtrim"u8, key);
-                if (options.Trim.IsApproximate)
+                if (options.IsKnownToRedis70 && options.Trim.IsApproximate)
                 {
                     Propagate(context, options, stream.View, default);
                 }
@@ -161,6 +179,12 @@ internal static class StreamWriteCommands
 
         StreamEditor stream = context.Database.EditStream(entry);
         StreamView view = stream.View;
+        if (id < view.MaxDeletedId && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
+        {
+            context.Reply.Error("ERR The ID specified in XSETID is smaller than current max_deleted_entry_id"u8);
+            return;
+        }
+
         if (view.Length > 0 && id < view.LastPresentId)
         {
             context.Reply.Error("ERR The ID specified in XSETID is smaller than the target stream top item"u8);
@@ -189,6 +213,33 @@ internal static class StreamWriteCommands
         StreamEditor stream = context.Database.CreateStream(key);
         context.Touch(stream.Entry);
         return stream;
+    }
+
+    private static long Trim(CommandContext context, in StreamEditor stream, in TrimOptions options) =>
+        options.IsKnownToRedis70 ? stream.Trim(options.Trim) : ReferenceTrim.Run(context, stream, options);
+
+    private static ReadOnlySpan<byte> IdempotentIdOf(CommandContext context, in TrimOptions options, in ArgumentFields fields, Span<byte> buffer)
+    {
+        if (!options.DerivesIdempotentId)
+        {
+            return context.Args[options.ProducerArgument + 1];
+        }
+
+        ContentId.Write(fields, buffer);
+        return buffer;
+    }
+
+    /// <summary>The entry without the command's options.</summary>
+    private static void PropagatePlain(CommandContext context, StreamId id, int firstField)
+    {
+        context.PropagateInstead(3 + context.Args.Count - firstField);
+        context.PropagateArgument("XADD"u8);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateId(id);
+        for (int i = firstField; i < context.Args.Count; i++)
+        {
+            context.PropagateArgument(context.Args[i]);
+        }
     }
 
     private static bool TryChooseId(CommandContext context, StreamId lastId, in TrimOptions options, out StreamId id)

@@ -17,6 +17,15 @@ internal struct TrimOptions
     /// <summary>How is trimmed.</summary>
     public StreamTrim Trim;
 
+    /// <summary>What trimming does about entries that groups still need.</summary>
+    public ReferencePolicy Policy;
+
+    /// <summary>The argument with the producer of XADD's IDMP or IDMPAUTO; 0 if there is none.</summary>
+    public int ProducerArgument;
+
+    /// <summary>IDMPAUTO: the idempotent id follows from the fields. With IDMP it stands behind the producer.</summary>
+    public bool DerivesIdempotentId;
+
     /// <summary>XADD's NOMKSTREAM.</summary>
     public bool IsForExistingOnly;
 
@@ -34,6 +43,9 @@ internal struct TrimOptions
 
     /// <summary>Whether the stream is trimmed.</summary>
     public readonly bool Trims => ThresholdArgument > 0;
+
+    /// <summary>Whether Redis 7.0 knows all options that were given, so that the command can be propagated with them.</summary>
+    public readonly bool IsKnownToRedis70 => Policy == ReferencePolicy.None && ProducerArgument == 0;
 
     /// <summary>Reads XADD's arguments up to the id; on failure the error is written.</summary>
     public static bool TryReadForAdd(CommandContext context, out TrimOptions options) => TryRead(context, isAdd: true, out options);
@@ -54,6 +66,11 @@ internal struct TrimOptions
                 options.IdArgument = i;
                 options.IsAutomatic = true;
                 break;
+            }
+
+            if (context.TryReadPolicy(i, ref options.Policy))
+            {
+                continue;
             }
 
             if (hasMore && (context.IsWord(i, "MAXLEN"u8) || context.IsWord(i, "MINID"u8)))
@@ -82,11 +99,25 @@ internal struct TrimOptions
             {
                 options.IsForExistingOnly = true;
             }
+            else if (isAdd && ((hasMore && context.IsWord(i, "IDMPAUTO"u8)) || (i + 2 < count && context.IsWord(i, "IDMP"u8))))
+            {
+                if (!options.TryReadProducer(context, ref i))
+                {
+                    return false;
+                }
+            }
             else if (isAdd)
             {
                 options.IdArgument = i;
                 if (!context.TryReadNewId(i, out options.Id, out options.HasSequence))
                 {
+                    return false;
+                }
+
+                // Redis propagates these options with the id that it has chosen.
+                if (options.ProducerArgument > 0 && !context.IsReplicated)
+                {
+                    context.Reply.Error("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8);
                     return false;
                 }
 
@@ -100,6 +131,31 @@ internal struct TrimOptions
         }
 
         return options.TryCheck(context, isAdd, limit);
+    }
+
+    private bool TryReadProducer(CommandContext context, ref int index)
+    {
+        if (ProducerArgument > 0)
+        {
+            context.Reply.Error("ERR syntax error, IDMP/IDMPAUTO specified multiple times"u8);
+            return false;
+        }
+
+        DerivesIdempotentId = context.IsWord(index, "IDMPAUTO"u8);
+        ProducerArgument = ++index;
+        if (context.Args[index].IsEmpty)
+        {
+            context.Reply.Error(DerivesIdempotentId ? "ERR syntax error, IDMPAUTO requires a non-empty producer ID"u8 : "ERR syntax error, IDMP requires a non-empty producer ID"u8);
+            return false;
+        }
+
+        if (!DerivesIdempotentId && context.Args[++index].IsEmpty)
+        {
+            context.Reply.Error("ERR syntax error, IDMP requires a non-empty idempotent ID"u8);
+            return false;
+        }
+
+        return true;
     }
 
     private bool TryReadThreshold(CommandContext context, ref int index)

@@ -1,0 +1,42 @@
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>A group's entries-read and lag. Redis has corrected the rules since 7.0, so they follow <c>redis-version</c>.</summary>
+internal static class GroupProgress
+{
+    /// <summary>How many entries a group has read once it has been given the next one.</summary>
+    public static long EntriesReadWith(this CommandContext context, in StreamView view, StreamGroup group, StreamId next)
+    {
+        bool isRedis8 = context.Settings.RepliesAsRedis8;
+        bool canCount = isRedis8 ? group.LastId >= view.FirstId && !HasGapFrom(view, group.LastId) : !view.HasDeletedFrom(next);
+        return group.EntriesRead != StreamGroup.UnknownRead && canCount ? group.EntriesRead + 1
+            : view.EntriesAdded == 0 ? group.EntriesRead
+            : isRedis8 ? AddedUpTo(view, next)
+            : view.AddedUpTo(next);
+    }
+
+    /// <summary>How many entries a group has not read yet; false if that is not known.</summary>
+    public static bool TryGetLag(this CommandContext context, in StreamView view, StreamGroup group, out long lag)
+    {
+        if (!context.Settings.RepliesAsRedis8)
+        {
+            return view.TryGetLag(group, out lag);
+        }
+
+        if (view.EntriesAdded == 0 || view.Length == 0 || (group.LastId < view.FirstId && view.MaxDeletedId < view.FirstId))
+        {
+            lag = view.EntriesAdded == 0 ? 0 : view.Length;
+            return true;
+        }
+
+        long read = group.EntriesRead != StreamGroup.UnknownRead && !HasGapFrom(view, group.LastId) ? group.EntriesRead : AddedUpTo(view, group.LastId);
+        lag = view.EntriesAdded - read;
+        return read != StreamGroup.UnknownRead;
+    }
+
+    private static bool HasGapFrom(in StreamView view, StreamId id) => view.Length > 0 && view.MaxDeletedId != StreamId.Min && id <= view.MaxDeletedId;
+
+    private static long AddedUpTo(in StreamView view, StreamId id) =>
+        view.Length > 0 && id != StreamId.Min && id < view.MaxDeletedId ? StreamGroup.UnknownRead : view.AddedUpTo(id);
+}

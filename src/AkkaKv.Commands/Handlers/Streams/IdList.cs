@@ -1,0 +1,52 @@
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>The arguments IDS count id….</summary>
+/// <param name="First">The argument with the first id.</param>
+/// <param name="Count">Number of ids.</param>
+internal readonly record struct IdList(int First, int Count)
+{
+    /// <summary>Reads the count behind the word IDS at <paramref name="index"/>, and moves that to the last id. On failure one of the errors is written.</summary>
+    public static bool TryRead(CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out IdList ids)
+    {
+        ids = default;
+        if (!DecimalNumber.TryParse(context.Args[index + 1], out long count) || count < 1 || count > countMax)
+        {
+            context.Reply.Error(badCount);
+            return false;
+        }
+
+        if (count > context.Args.Count - index - 2)
+        {
+            context.Reply.Error(tooFewIds);
+            return false;
+        }
+
+        ids = new IdList(index + 2, (int)count);
+        index += 1 + ids.Count;
+        return true;
+    }
+
+    /// <summary>Whether all are ids; otherwise the error is written.</summary>
+    public bool TryCheck(CommandContext context)
+    {
+        for (int i = First; i < First + Count; i++)
+        {
+            if (!context.TryReadId(i, out _))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>An id by its number, after <see cref="TryCheck"/>.</summary>
+    public StreamId At(CommandContext context, int number)
+    {
+        StreamIdText.TryParse(context.Args[First + number], isStrict: true, 0, out StreamId id, out _);
+        return id;
+    }
+}
