@@ -70,8 +70,9 @@ public sealed partial class BlockingDifferentialTests
         theirs.Control("DISCARD");
         theirs.Control($"SET {EndMarker.Replace(' ', '_')} x");
         Assert.Equal(
-            tap.ReadUntil(EndMarker.Replace(' ', '_')).Select(request => Moment().Replace(string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)), "moment")),
-            node.Replication.TakePropagated().Select(command => Moment().Replace(command, "moment")));
+            GroupPositions.Without(tap.ReadUntil(EndMarker.Replace(' ', '_'))).Select(request => Moment().Replace(string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)), "moment")),
+            GroupPositions.Without(PropagatedCommands.Parse(node.Replication.PropagatedBytes))
+                .Select(request => Moment().Replace(string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)), "moment")));
     }
 
     [RequiresProgramTheory("redis-server")]

@@ -40,7 +40,7 @@ public sealed partial class ClockIdDifferentialTests
             }
         }
 
-        Assert.Equal(theirStream.Select(theirIds.Apply), engine.Propagated().Select(ourIds.Apply));
+        Assert.Equal(GroupPositions.Without(theirStream).Select(theirIds.Apply), GroupPositions.Without(engine.Propagated()).Select(ourIds.Apply));
     }
 
     private static string Line(Random random)

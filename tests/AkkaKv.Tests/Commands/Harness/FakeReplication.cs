@@ -43,6 +43,9 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public ReplicationFacts Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
 
+    /// <summary>What was propagated and not taken yet, as it goes over the wire.</summary>
+    public byte[] PropagatedBytes => _stream.ToArray();
+
     /// <summary>The propagated commands since the last call, each as its arguments joined by blanks.</summary>
     public string[] TakePropagated()
     {
