@@ -5,6 +5,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Draws commands on streams, and a few that give their keys other values. Nothing waits, and no id is taken from the clock.</summary>
 internal static class StreamGenerators
 {
+    private const long FutureMs = 9_000_000_000_000;
+
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
     [
         pool => [pool.Word("XADD"), Key(pool), NewId(pool), .. Fields(pool)],
@@ -46,6 +48,55 @@ internal static class StreamGenerators
         pool => pool.Chance(20) ? [pool.Word("RENAME"), Key(pool), Key(pool)] : [pool.Word("OBJECT"), pool.Word("ENCODING"), Key(pool)],
         pool => pool.Chance(20) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()],
     ];
+
+    /// <summary>What Redis has added since 7.0, but for idempotent XADD.</summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Newer =
+    [
+        pool => [pool.Word("XADD"), Key(pool), .. Policy(pool), .. AddOptions(pool), NewId(pool), .. Fields(pool)],
+        pool => [pool.Word("XTRIM"), Key(pool), .. Trim(pool), .. Policy(pool)],
+        pool => [pool.Word("XTRIM"), Key(pool), pool.Word("ACKED"), pool.Word("MAXLEN"), pool.Number(0, 12)],
+        pool => [pool.Word("XDELEX"), Key(pool), .. Policy(pool), .. IdList(pool)],
+        pool => [pool.Word("XACKDEL"), Key(pool), Group(pool), .. Policy(pool), .. IdList(pool)],
+        pool => [pool.Word("XNACK"), Key(pool), Group(pool), pool.Word(pool.Pick<string>("SILENT", "FAIL", "FATAL")), .. IdList(pool), .. NackOptions(pool)],
+        pool => [pool.Word("XNACK"), Key(pool), Group(pool), pool.Word("FAIL"), .. NackOptions(pool), .. IdList(pool)],
+        pool => [pool.Word("XREAD"), .. Count(pool), .. Streams(pool, "+")],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool), .. Streams(pool, ">")],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), pool.Word("NOACK"), .. OneStream(pool)],
+        pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool), .. OneStream(pool)],
+    ];
+
+    /// <summary>
+    /// Idempotent XADD, on keys of its own. Their ids lie in the future, so "*" does not take the clock and nothing expires. That holds only if the commands are sent as drawn.
+    /// </summary>
+    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Idempotent =
+    [
+        pool => [Text("XADD"), Text("p"), Text($"{FutureMs}-*"), Text("f"), Text("v")],
+        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text(pool.Chance(95) ? "*" : "5-*"), Text("f"), pool.Value()],
+        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMP"), Name(pool), Name(pool), Text("MAXLEN"), pool.Number(0, 20), Text("*"), Text("f"), Text("v")],
+        pool => [Text("XADD"), FutureKey(pool), Text("NOMKSTREAM"), pool.Word("IDMPAUTO"), Name(pool), Text("*"), Name(pool), Text("v"), Name(pool), Text("v")],
+        pool => [Text("XIDMPRECORD"), FutureKey(pool), Name(pool), Name(pool), Text($"{FutureMs}-{pool.Random.Next(20)}")],
+        pool => pool.Chance(20) ? [Text("XCFGSET"), FutureKey(pool), .. Limits(pool)] : [Text("XINFO"), Text("STREAM"), FutureKey(pool)],
+        pool => pool.Chance(80) ? [Text("COPY"), Text("p"), Text("q"), Text("REPLACE")] : [Text("RENAME"), Text("q"), Text("p")],
+    ];
+
+    private static byte[] FutureKey(ArgumentPool pool) => Text(pool.Pick<string>("p", "p", "q"));
+
+    private static byte[] Name(ArgumentPool pool) => Text(pool.Chance(97) ? pool.Pick<string>("i", "j", "k", "12", "z\0y") : "");
+
+    private static IEnumerable<byte[]> Limits(ArgumentPool pool) => Enumerable.Range(0, pool.Random.Next(3)).SelectMany(
+        _ => new[] { pool.Word(pool.Pick<string>("IDMP-DURATION", "IDMP-MAXSIZE")), Text(pool.Pick<string>("0", "2", "3", "100", "86400", "86401", "abc")) });
+
+    private static IEnumerable<byte[]> Policy(ArgumentPool pool) =>
+        Enumerable.Range(0, pool.Chance(4) ? 2 : pool.Chance(85) ? 1 : 0).Select(_ => pool.Word(pool.Pick<string>("KEEPREF", "DELREF", "ACKED")));
+
+    private static IEnumerable<byte[]> IdList(ArgumentPool pool)
+    {
+        int count = pool.Random.Next(1, 6);
+        return [pool.Word("IDS"), pool.Chance(95) ? Text($"{count}") : pool.Number(-1, 7), .. Enumerable.Range(0, count).Select(_ => Id(pool))];
+    }
+
+    private static IEnumerable<byte[]> NackOptions(ArgumentPool pool) =>
+        [.. pool.Chance(40) ? [pool.Word("FORCE")] : Array.Empty<byte[]>(), .. pool.Chance(20) ? [pool.Word("RETRYCOUNT"), pool.Number(-1, 9)] : Array.Empty<byte[]>()];
 
     private static byte[] Text(string text) => ArgumentPool.Bytes(text);
 
@@ -122,7 +173,10 @@ internal static class StreamGenerators
 
         for (int i = pool.Chance(97) ? 0 : 1; i < count; i++)
         {
-            yield return pool.Chance(30) ? Text(newest) : pool.Chance(4) ? Text(pool.Pick<string>("$", ">")) : Id(pool);
+            byte[] id = pool.Chance(30) ? Text(newest) : pool.Chance(4) ? Text(pool.Pick<string>("$", ">")) : Id(pool);
+
+            // Redis 7.0 refuses the id of the last entry.
+            yield return id is [(byte)'+'] && newest == "$" ? Text("-") : id;
         }
     }
 

@@ -69,6 +69,21 @@ public sealed class MovedKeyTests : IDisposable
         AssertSame("XAUTOCLAIM hello group other 0 0 COUNT 8 JUSTID");
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(100_000)]
+    public void A_stream_keeps_its_nacked_entries_and_idempotent_ids(int size)
+    {
+        string text = new('x', size);
+        Write(100, i => $"XADD hello {i + 1}-1 text {text}");
+        Write("XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 6 STREAMS hello >", "XNACK hello group FATAL IDS 3 5-1 2-1 4-1", "XDEL hello 2-1");
+        Write("XCFGSET hello IDMP-MAXSIZE 2", "XADD hello IDMP p a * f v", "XADD hello IDMP p b * f v");
+        Write($"XDEL hello {_source.NowMs}-0");
+        MoveAll();
+        AssertSame("XPENDING hello group - + 10", "XREADGROUP GROUP group you CLAIM 0 COUNT 3 STREAMS hello >");
+        AssertSame("XADD hello IDMP p a * f v", "XADD hello IDMP p c * f v", "XADD hello IDMP p b * f v", "XADD hello IDMP p a * f v");
+    }
+
     [Fact]
     public void The_replicas_of_the_target_get_pending_entries_that_were_deleted()
     {
@@ -111,7 +126,9 @@ public sealed class MovedKeyTests : IDisposable
     {
         Write("XADD hello 1-1 f a", "XADD hello 2-1 f b", "XADD hello 3-1 f c", "XGROUP CREATE hello group 0", "XREADGROUP GROUP group me COUNT 2 STREAMS hello >");
         TestClient connection = _target.StartImport();
-        foreach (string command in _source.Propagated)
+
+        // Earlier releases do not send the count.
+        foreach (string command in _source.Propagated.Where(command => !command.StartsWith("XGROUP SETID", StringComparison.Ordinal)))
         {
             connection.Line(command);
         }

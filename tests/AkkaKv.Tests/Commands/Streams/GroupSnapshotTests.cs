@@ -14,11 +14,13 @@ public sealed class GroupSnapshotTests
     private const int Commands = 8_000;
 
     [Theory]
-    [InlineData(1, 400)]
-    [InlineData(2, 400)]
-    [InlineData(3, 40)]
-    [InlineData(4, 5)]
-    public void Each_snapshot_has_the_groups_as_they_were_when_it_began(int seed, int length)
+    [InlineData(1, 400, false)]
+    [InlineData(2, 400, false)]
+    [InlineData(3, 40, false)]
+    [InlineData(4, 5, false)]
+    [InlineData(5, 400, true)]
+    [InlineData(6, 40, true)]
+    public void Each_snapshot_has_the_groups_as_they_were_when_it_began(int seed, int length, bool usesNewer)
     {
         using var node = new TestNode(store: new Store(1, hashSeed: 7, guarded: true));
         node.Store.Limits.StreamNodeMaxEntries = 5;
@@ -28,7 +30,12 @@ public sealed class GroupSnapshotTests
         for (int i = 0; i < Commands; i++)
         {
             node.NowMs += random.Next(3);
-            node.Do(Change(random, length, node.Store));
+            node.Do(usesNewer && random.Next(4) == 0 ? NewerChange(random, length, node.Store) : Change(random, length, node.Store));
+            if (usesNewer)
+            {
+                node.Store[0].ExpireIdempotentIds(LastMs(node.Store) + 100_000 - length);
+            }
+
             node.Replication.DropPropagated();
             if (dumps.Count < SnapshotsMax && random.Next(100) == 0)
             {
@@ -61,10 +68,28 @@ public sealed class GroupSnapshotTests
         Assert.Equal(0, node.Store.UsedMemory);
     }
 
+    private static long LastMs(Store store) => store[0].Find("s"u8) is { Exists: true } entry ? (long)store[0].ReadStream(entry).LastId.Ms : 0;
+
+    private static string[] NewerChange(Random random, int length, Store store)
+    {
+        long last = LastMs(store);
+        string group = $"g{random.Next(3)}";
+        string policy = random.Next(2) == 0 ? "DELREF" : "ACKED";
+        string Id() => $"{Math.Max(1, last - random.Next(length))}";
+        return random.Next(200) switch
+        {
+            < 50 => ["XNACK", "s", group, "SILENT", "IDS", "3", Id(), Id(), Id(), "FORCE"],
+            < 70 => ["XREADGROUP", "GROUP", group, $"c{random.Next(6)}", "COUNT", "3", "CLAIM", "5", "STREAMS", "s", ">"],
+            < 80 => ["XACKDEL", "s", group, policy, "IDS", "2", Id(), Id()],
+            < 90 => ["XTRIM", "s", "MAXLEN", $"{length}", policy],
+            < 199 => ["XIDMPRECORD", "s", $"p{random.Next(30)}", $"i{random.Next(50)}", Id()],
+            _ => ["XCFGSET", "s", "IDMP-MAXSIZE", $"{random.Next(2, 5)}"],
+        };
+    }
+
     private static string[] Change(Random random, int length, Store store)
     {
-        Entry entry = store[0].Find("s"u8);
-        long last = entry.Exists ? (long)store[0].ReadStream(entry).LastId.Ms : 0;
+        long last = LastMs(store);
         string group = $"g{random.Next(3)}";
         string consumer = $"c{random.Next(6)}";
         string Id() => $"{Math.Max(1, last - random.Next(length * 2))}";

@@ -78,7 +78,10 @@ public sealed class StreamCommandTests : IDisposable
         Assert.Equal("(nil)", _node.Line("XREADGROUP GROUP g bob STREAMS s >"));
         Assert.Equal(
             [
+                "MULTI",
                 $"XCLAIM s g alice 0 1-1 TIME {_node.NowMs} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1",
+                "XGROUP SETID s g 1-1 ENTRIESREAD 1",
+                "EXEC",
                 "MULTI",
                 "XGROUP CREATECONSUMER s g bob",
                 "XGROUP SETID s g 2-1 ENTRIESREAD 2",
@@ -126,7 +129,9 @@ public sealed class StreamCommandTests : IDisposable
         _node.Line("XADD s 1-1 f a");
         Assert.Equal(["[[\"s\", [[\"1-1\", [\"f\", \"a\"]]]]]"], first.ReceivedText());
         Assert.Empty(second.ReceivedText());
-        Assert.Equal(["XADD s 1-1 f a", $"XCLAIM s g first 0 1-1 TIME {_node.NowMs} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1"], _node.Propagated);
+        Assert.Equal(
+            ["XADD s 1-1 f a", "MULTI", $"XCLAIM s g first 0 1-1 TIME {_node.NowMs} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1", "XGROUP SETID s g 1-1 ENTRIESREAD 1", "EXEC"],
+            _node.Propagated);
         _node.Line("XGROUP DESTROY s g");
         Assert.Equal(["(error) NOGROUP the consumer group this client was blocked on no longer exists"], second.ReceivedText());
 

@@ -1,0 +1,204 @@
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>Random old and new commands on streams against Redis 8.8. DEBUG DIGEST leaves out groups and producers, so XINFO compares the copies of a stream.</summary>
+public sealed class Redis8StreamDifferentialTests
+{
+    private const int CommandsPerRound = 2500;
+    private const int DatabasesUsed = 5;
+    private const long ToleranceMs = 60_000;
+
+    /// <summary>What no propagated command and no RDB of type 19 carries, and what depends on the layout of the nodes.</summary>
+    private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
+
+    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [MemberData(nameof(Seeds))]
+    public void Replies_replicas_and_payloads_agree_with_redis_server(int seed, int respVersion)
+    {
+        using RealRedis redis = new(Peer.Redis88, "--stream-node-max-entries", "7");
+        using RealRedis redisReplica = new(Peer.Redis88, "--stream-node-max-entries", "7", "--replicaof", "127.0.0.1", $"{redis.Port}");
+        using ReplicationTap tap = new(redis);
+        using RawConnection theirs = redis.Connect(), theirReplica = redisReplica.Connect(), control = redis.Connect();
+        theirs.Ask("HELLO", $"{respVersion}");
+        theirReplica.Ask("HELLO", $"{respVersion}");
+        for (int round = 0; round < DifferentialTest.RoundsOr(2); round++)
+        {
+            using TestNode ours = Node(respVersion), replicaOfOurs = Node(respVersion), replicaOfTheirs = Node(respVersion), restored = Node(respVersion);
+            theirs.Ask("FLUSHALL");
+            theirs.Ask("SELECT", "0");
+            tap.Skip(control, database: 15, $"~begin {round}~");
+
+            // With arbitrary counters a group can read more than was added, and then Redis's replicas count differently from their master.
+            bool setsCounters = round % 2 == 1;
+            string[] miscounted = setsCounters ? ["entries-read", "lag"] : [];
+            List<Request> requests = [.. Draw(seed + (10_000 * round)).Where(request => setsCounters || !SetsCounter(request))];
+            foreach (Request request in requests)
+            {
+                string[] words = Words(request);
+                AssertSame($"Round {round}: {request}", theirs.Ask(words), Ask(ours, words), []);
+            }
+
+            CompareStreams("masters", theirs.Ask, words => Ask(ours, words), []);
+
+            // The offset of a client's last write is what WAIT waits for.
+            control.Ask("DEL", "marker");
+            control.Ask("SET", "marker", "");
+            Assert.Equal(1, control.Ask("WAIT", "1", "30000").Integer);
+            Follow(replicaOfTheirs, tap.ReadUntil(control, $"~end {round}~"));
+            CompareStreams("replicas of Redis", theirReplica.Ask, words => Ask(replicaOfTheirs, words), miscounted);
+
+            List<Request> propagated = PropagatedCommands.Parse(ours.Replication.PropagatedBytes);
+            Follow(replicaOfOurs, propagated);
+            CompareStreams("our replica", words => Ask(ours, words), words => Ask(replicaOfOurs, words), NotCopied);
+
+            Restore(theirs.Ask, words => Ask(restored, words));
+            CompareStreams("Redis's payloads", theirs.Ask, words => Ask(restored, words), NotCopied[..2]);
+            CompareClaims(theirs.Ask, words => Ask(restored, words));
+
+            theirs.Ask("FLUSHALL");
+            Restore(words => Ask(ours, words), theirs.Ask);
+            CompareStreams("our payloads", theirs.Ask, words => Ask(ours, words), NotCopied);
+
+            theirs.Ask("FLUSHALL");
+            Assert.DoesNotContain(propagated, command => theirs.Ask(WithoutLimit(Words(command))).IsError);
+            CompareStreams("Redis after our commands", theirs.Ask, words => Ask(ours, words), [.. NotCopied, .. miscounted]);
+        }
+    }
+
+    private static List<Request> Draw(int seed)
+    {
+        ArgumentPool pool = new(new Random(seed), Peer.Redis88);
+        List<Request> requests = [];
+        foreach (Step step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], Peer.Redis88).Steps(CommandsPerRound))
+        {
+            // The encodings of other types are not the subject here.
+            requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));
+            if (pool.Chance(20))
+            {
+                requests.Add(new Request([.. pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(StreamGenerators.Idempotent)(pool)]));
+            }
+        }
+
+        return [.. requests, Request.Of("DISCARD")];
+    }
+
+    private static bool SetsCounter(Request request) => Words(request).Any(word => word.StartsWith("ENTRIES", StringComparison.OrdinalIgnoreCase));
+
+    private static TestNode Node(int respVersion)
+    {
+        TestNode node = new(new ServerSettings { RedisVersion = RedisVersion.Redis88 });
+        Ask(node, "HELLO", $"{respVersion}");
+        Ask(node, "CONFIG", "SET", "stream-node-max-entries", "7");
+        return node;
+    }
+
+    private static RespValue Ask(TestNode node, params string[] words)
+    {
+        node.NowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return node.Do(words);
+    }
+
+    private static string[] Words(Request request) => [.. request.Arguments.Select(Encoding.Latin1.GetString)];
+
+    /// <summary>Redis takes LIMIT behind an exact threshold only from a master, and ignores it then.</summary>
+    private static string[] WithoutLimit(string[] words)
+    {
+        int limit = Array.FindIndex(words, word => word.Equals("LIMIT", StringComparison.OrdinalIgnoreCase));
+        return limit < 0 ? words : [.. words[..limit], .. words[(limit + 2)..]];
+    }
+
+    private static void Follow(TestNode replica, List<Request> commands)
+    {
+        TestClient master = replica.Connect();
+        master.Session.Kind = SessionKind.Master;
+        replica.NowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        commands.ForEach(command => master.DoMany(Words(command)));
+    }
+
+    /// <summary>Selects each database on both sides in turn, and gives its streams.</summary>
+    private static IEnumerable<string> Streams(Func<string[], RespValue> left, Func<string[], RespValue> right)
+    {
+        for (int database = 0; database < DatabasesUsed; database++)
+        {
+            left(["SELECT", $"{database}"]);
+            right(["SELECT", $"{database}"]);
+            foreach (string key in left(["KEYS", "*"]).Items.Select(key => Encoding.Latin1.GetString(key.Bytes)).Where(key => left(["TYPE", key]).Text == "stream"))
+            {
+                yield return key;
+            }
+        }
+    }
+
+    private static void Restore(Func<string[], RespValue> source, Func<string[], RespValue> target)
+    {
+        foreach (string key in Streams(source, target))
+        {
+            Assert.Equal("OK", target(["RESTORE", key, "0", Encoding.Latin1.GetString(source(["DUMP", key]).Bytes)]).Text);
+        }
+    }
+
+    private static void CompareStreams(string what, Func<string[], RespValue> expected, Func<string[], RespValue> actual, string[] ignored)
+    {
+        foreach (string key in Streams(expected, actual))
+        {
+            string[] question = ["XINFO", "STREAM", key, "FULL", "COUNT", "0"];
+            AssertSame($"{what}, stream {key}", expected(question), actual(question), ignored);
+        }
+    }
+
+    /// <summary>The order of nacked entries and the idempotent ids show only when they are used.</summary>
+    private static void CompareClaims(Func<string[], RespValue> expected, Func<string[], RespValue> actual)
+    {
+        foreach (string key in Streams(expected, actual))
+        {
+            string[] question = key is "p" or "q"
+                ? ["XADD", key, "IDMPAUTO", "i", "*", "j", "v", "k", "v"]
+                : ["XREADGROUP", "GROUP", "g1", "last", "CLAIM", "1000000000000", "STREAMS", key, ">"];
+            AssertSame(string.Join(' ', question), expected(question), actual(question), []);
+        }
+    }
+
+    private static void AssertSame(string what, RespValue expected, RespValue actual, string[] ignored)
+    {
+        if (Difference(expected, actual, ignored) is { } difference)
+        {
+            Assert.Fail($"{what}: {difference}");
+        }
+    }
+
+    private static string? Difference(RespValue left, RespValue right, string[] ignored)
+    {
+        if (left.Kind != right.Kind || left.Kind is not (RespKind.Array or RespKind.Map) || left.Items.Count != right.Items.Count)
+        {
+            bool isSame = left.Kind == right.Kind && (left.ToString() == right.ToString() || (AreNear(left, right) && left.Integer > 1_000_000_000_000));
+            return isSame ? null : $"expected {left}, got {right}";
+        }
+
+        for (int i = 0; i < left.Items.Count; i++)
+        {
+            string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
+            bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
+
+            // See ReferenceTrim.
+            bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
+            if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i])) && Difference(left[i], right[i], ignored) is { } difference)
+            {
+                return $"[{i} {label}] {difference}";
+            }
+        }
+
+        return null;
+    }
+
+    private static bool AreNear(RespValue left, RespValue right) => left.Kind == RespKind.Integer && right.Kind == RespKind.Integer
+        && left.Integer is >= 0 and < int.MaxValue * 10_000L && right.Integer >= 0 && Math.Abs(left.Integer - right.Integer) < ToleranceMs;
+}
