@@ -78,15 +78,15 @@ public sealed partial class BlockingDifferentialTests
         theirs.Control("DISCARD");
         theirs.Control($"SET {EndMarker.Replace(' ', '_')} x");
         Assert.Equal(
-            Comparable(peer, tap.ReadUntil(EndMarker.Replace(' ', '_')).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString)))),
-            Comparable(peer, node.Replication.TakePropagated()));
+            Comparable(peer, tap.ReadUntil(EndMarker.Replace(' ', '_'))),
+            Comparable(peer, PropagatedCommands.Parse(node.Replication.PropagatedBytes)));
     }
 
     /// <summary>Redis 8 sends SELECT behind MULTI and we before it, so there each command is shown with its database instead.</summary>
-    private static IEnumerable<string> Comparable(Peer peer, IEnumerable<string> stream)
+    private static IEnumerable<string> Comparable(Peer peer, List<Request> stream)
     {
         string database = "";
-        foreach (string command in stream)
+        foreach (string command in GroupPositions.Without(stream).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
         {
             if (peer != Peer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
             {
