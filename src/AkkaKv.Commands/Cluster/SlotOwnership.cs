@@ -10,8 +10,17 @@ public sealed class SlotOwnership
     private readonly CommandEngine _engine;
     private bool _isGivenUp;
 
-    internal SlotOwnership(CommandEngine engine) =>
+    internal SlotOwnership(CommandEngine engine)
+    {
         (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotNotices(engine.Settings), new SlotImports(engine));
+        (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
+    }
+
+    /// <summary>The time and traffic of each slot.</summary>
+    internal SlotUsage Usage { get; }
+
+    /// <summary>The memory of each slot.</summary>
+    internal SlotMemory Memory { get; }
 
     /// <summary>Slots that are on their way here.</summary>
     internal SlotImports Imports { get; }
@@ -96,6 +105,7 @@ public sealed class SlotOwnership
         }
 
         _engine.ForeignKeys.LookAgain();
+        Usage.ForgetLostSlots(cluster);
         EndShardSubscriptions(cluster);
         if (before.Map is { } former && former.RangesOf(cluster.ShardName).Any(range => !Enumerable.Range(range.First, range.Count).All(cluster.Owns)))
         {

@@ -165,6 +165,9 @@ public interface IServerControl
     {
     }
 
+    /// <summary>The tasks of CLUSTER MIGRATION; null: this host moves no slots.</summary>
+    ISlotTasks? SlotTasks => null;
+
     /// <summary>The moves of this node, the newest one first.</summary>
     IReadOnlyList<SlotMoveReport> GetSlotMoves() => [];
 

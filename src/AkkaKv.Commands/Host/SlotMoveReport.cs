@@ -15,4 +15,7 @@ public sealed record SlotMoveReport(SlotMove Move, long CreatedAtMs, long Change
 {
     /// <summary>Whether it is still open if the target accepts this node's login and has room for the keys.</summary>
     public bool IsBeingChecked { get; init; }
+
+    /// <summary>The id of the target's CLUSTER MIGRATION IMPORT; null: the move was asked for here.</summary>
+    public string? TaskId { get; init; }
 }

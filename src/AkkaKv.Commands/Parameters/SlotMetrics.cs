@@ -20,5 +20,33 @@ public enum SlotMetrics
 /// <summary>The forms of <c>cluster-slot-stats-enabled</c>.</summary>
 internal static class SlotMetricsSetting
 {
-    public static SettingType<SlotMetrics> Type { get; } = SettingTypes.OneOf(("no", SlotMetrics.None), ("yes", SlotMetrics.Cpu | SlotMetrics.Network | SlotMetrics.Memory));
+    private const SlotMetrics All = SlotMetrics.Cpu | SlotMetrics.Network | SlotMetrics.Memory;
+
+    private static readonly (string Word, SlotMetrics Metrics)[] Parts = [("cpu", SlotMetrics.Cpu), ("net", SlotMetrics.Network), ("mem", SlotMetrics.Memory)];
+
+    private static readonly SettingType<SlotMetrics> OneWord = SettingTypes.OneOf([("no", SlotMetrics.None), ("yes", All), .. Parts]);
+
+    /// <summary>Several words add up.</summary>
+    public static SettingType<SlotMetrics> Type { get; } = OneWord with { Parse = Parse, Show = Show };
+
+    private static string? Parse(string text, ref SlotMetrics value)
+    {
+        SlotMetrics sum = SlotMetrics.None;
+        foreach (string word in text.Split(' '))
+        {
+            SlotMetrics named = SlotMetrics.None;
+            if (OneWord.Parse(word, ref named) is { } error)
+            {
+                return error;
+            }
+
+            sum |= named;
+        }
+
+        value = sum;
+        return null;
+    }
+
+    private static string Show(SlotMetrics metrics) =>
+        metrics is SlotMetrics.None or All ? OneWord.Show(metrics) : string.Join(' ', Parts.Where(part => metrics.HasFlag(part.Metrics)).Select(part => part.Word));
 }

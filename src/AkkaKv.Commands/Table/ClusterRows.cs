@@ -83,12 +83,27 @@ internal static class ClusterRows
                     Summary = "Removes the keys that this node holds of other shards' slots, after it has kept its files aside.",
                     Complexity = "O(N) where N is the number of keys of the node",
                 },
+                new("exportslots", -6, "9.0.0", Admin | NoScript | Stale | NoMulti, MigrationCommand.Export)
+                {
+                    Routing = Route.AnyShard,
+                    Summary = "Asks this master for hash slots, on behalf of another master of an AkkaKv cluster.",
+                    Syntax = "task-id shard range{start-slot.int end-slot.int}+",
+                    Complexity = "O(N)",
+                },
                 new("failover", -2, "3.0.0", Admin | Stale | NoAsyncLoading, FailoverCommand.Run)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Makes this replica take over from its master.",
                     Syntax = "[options(force!FORCE|takeover!TAKEOVER)]",
                     Complexity = "O(1)",
+                },
+                new("flushslot", -3, "9.0.0", Write | Admin | NoAsyncLoading, SlotFlushCommands.FlushSlot)
+                {
+                    Categories = AclCategories.Keyspace,
+                    Routing = Route.OneServerOnly,
+                    Summary = "Removes all keys of a hash slot.",
+                    Syntax = "slot.int [flush-type(async!ASYNC|sync!SYNC)]",
+                    Complexity = "O(N) where N is the number of keys of the node",
                 },
                 new("flushslots", 2, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.FlushSlots)
                 {
@@ -180,6 +195,13 @@ internal static class ClusterRows
                     Syntax = "job{SLOTSRANGE=range{start-slot.int end-slot.int}+ NODE=node-id}+",
                     Complexity = "O(N)",
                 },
+                new("migration", -4, "8.4.0", Admin | Stale | NoAsyncLoading, MigrationCommand.Run)
+                {
+                    Routing = Route.AnyShard,
+                    Summary = "Begins, shows or cancels the import of hash slots with their keys.",
+                    Syntax = "subcommand(IMPORT=import{start-slot.int end-slot.int}+|CANCEL=cancel(ID=task-id|all!ALL)|STATUS=status(ID=task-id|all!ALL))",
+                    Complexity = "O(N)",
+                },
                 new("myid", 2, "3.0.0", Stale, ClusterCommands.MyId)
                 {
                     Routing = Route.AnyShard,
@@ -207,11 +229,11 @@ internal static class ClusterRows
                     Syntax = "node-id",
                     Complexity = "O(1)",
                 },
-                new("replicate", 3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Replicate)
+                new("replicate", -3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Replicate)
                 {
                     Routing = Route.AnyShard,
-                    Summary = "Makes this node a replica of a master.",
-                    Syntax = "node-id",
+                    Summary = "Makes this node a replica of a master, or of none.",
+                    Syntax = "args(node-id|no-one{no!NO one!ONE}^9.0.0)",
                     Complexity = "O(1)",
                 },
                 new("reset", -2, "3.0.0", Admin | NoScript | Stale, PlaceCommands.Reset)
@@ -238,7 +260,7 @@ internal static class ClusterRows
                 {
                     Routing = Route.AnyShard,
                     Summary = "Assigns a hash slot or changes its migration state.",
-                    Syntax = "slot.int subcommand(IMPORTING=node-id|MIGRATING=node-id|NODE=node-id|stable!STABLE)",
+                    Syntax = "slot.int subcommand(IMPORTING=node-id|MIGRATING=node-id|NODE=node-id|stable!STABLE) [TIMEOUT=timeout.int^8.0.0]",
                     Complexity = "O(1)",
                 },
                 new("shards", 2, "7.0.0", Stale, ClusterCommands.Shards)
@@ -257,6 +279,14 @@ internal static class ClusterRows
                     Complexity = "O(1)",
                     Deprecated = ("5.0.0", "CLUSTER REPLICAS"),
                 },
+                new("slot-stats", -4, "8.2.0", Loading | Stale, SlotStatsCommand.Run)
+                {
+                    Routing = Route.AnyShard,
+                    Summary = "Shows the keys, memory, time and traffic of hash slots.",
+                    Tips = "nondeterministic_output request_policy:all_shards",
+                    Syntax = "filter(SLOTSRANGE=slotsrange{start-slot.int end-slot.int}|ORDERBY=orderby{metric [LIMIT=limit.int] [order(asc!ASC|desc!DESC)]})",
+                    Complexity = "O(N)",
+                },
                 new("slots", 2, "3.0.0", Stale, ClusterCommands.Slots)
                 {
                     Routing = Route.AnyShard,
@@ -265,7 +295,25 @@ internal static class ClusterRows
                     Complexity = "O(N)",
                     Deprecated = ("7.0.0", "CLUSTER SHARDS"),
                 },
+                new("syncslots", -3, "8.4.0", Admin | Stale | NoAsyncLoading, MigrationCommand.SyncSlots)
+                {
+                    Routing = Route.AnyShard,
+                    Summary = "Is ignored in the stream of a Redis or Valkey master, and refused otherwise.",
+                    Tips = "nondeterministic_output",
+                    Syntax = "argument+",
+                    Complexity = "O(1)",
+                },
             ],
+        },
+        new("clusterscan", -2, "9.1.0", ReadOnly, ClusterScanCommand.Run)
+        {
+            Categories = AclCategories.Keyspace,
+            Keys = [KeySpec.Range("not_key", 1)],
+            Routing = Route.ByKeys,
+            Summary = "Iterates over the keys of all shards.",
+            Tips = "nondeterministic_output request_policy:special response_policy:special",
+            Syntax = "cursor [MATCH=pattern.pattern] [COUNT=count.int] [TYPE=type] [SLOT=slot.int]",
+            Complexity = "O(1)",
         },
         new("readonly", 1, "3.0.0", Loading | Stale | Fast, ClusterCommands.ReadOnly)
         {
@@ -280,6 +328,14 @@ internal static class ClusterRows
             Routing = Route.AnyShard,
             Summary = "Takes back the permission to read on a cluster replica.",
             Complexity = "O(1)",
+        },
+        new("trimslots", -5, "8.4.0", Write, SlotFlushCommands.Trim)
+        {
+            Categories = AclCategories.Keyspace | AclCategories.Dangerous,
+            Routing = Route.OneServerOnly,
+            Summary = "Removes the keys that are left of hash slots which have moved away.",
+            Syntax = "RANGES=ranges{numranges.int slots{startslot.int endslot.int}+}",
+            Complexity = "O(N)",
         },
     ];
 }

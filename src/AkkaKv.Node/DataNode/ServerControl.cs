@@ -123,6 +123,9 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public bool IsMoving(int slot) => parts.Mover?.IsMoving(slot) ?? false;
 
     /// <inheritdoc/>
+    public ISlotTasks? SlotTasks => parts.Mover?.Tasks;
+
+    /// <inheritdoc/>
     public IReadOnlyList<SlotMoveReport> GetSlotMoves() => parts.Mover?.Reports ?? [];
 
     /// <inheritdoc/>

@@ -14,7 +14,7 @@ internal sealed class SlotMover
     private readonly MoveHost _host;
     private readonly ShareGiver _giver;
     private readonly TargetBackOff _backOff = new();
-    private readonly List<SlotMove> _waiting = [];
+    private readonly List<WaitingMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
     private long _askAt;
     private long _loadAt;
@@ -25,7 +25,15 @@ internal sealed class SlotMover
     {
         _host = host;
         _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
+        Tasks = new SlotTasks(host, this);
     }
+
+    /// <summary>The tasks of CLUSTER MIGRATION.</summary>
+    public SlotTasks Tasks { get; }
+
+    /// <summary>The moves that wait for their turn, the newest one first.</summary>
+    public IReadOnlyList<SlotMoveReport> Waiting =>
+        [.. _waiting.Select(waiting => new SlotMoveReport(waiting.Move, waiting.AskedAtMs, waiting.AskedAtMs, "connecting", "", 0, 0, 0) { TaskId = waiting.TaskId }).Reverse()];
 
     /// <summary>The moves that were begun, the newest one first.</summary>
     public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
@@ -43,7 +51,7 @@ internal sealed class SlotMover
     public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
 
     /// <summary>Whether a slot is on its way, or waits for its turn.</summary>
-    public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(move => move.Has(slot));
+    public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(waiting => waiting.Move.Has(slot));
 
     /// <summary>The shard shall have no slots any more, or its share again.</summary>
     public void Leave(bool leaves)
@@ -53,7 +61,7 @@ internal sealed class SlotMover
     }
 
     /// <summary>Begins to move slots to other shards. Returns why it cannot, or null.</summary>
-    public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false)
+    public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false, string? taskId = null)
     {
         if (Refusal is { } refusal)
             return refusal;
@@ -76,10 +84,10 @@ internal sealed class SlotMover
 
         foreach (var (slots, shardName) in wanted)
         {
-            if (joinsWaiting && _waiting.FindIndex(move => move.To == shardName) is var index and >= 0)
-                _waiting[index] = _waiting[index] with { Slots = SlotRange.Join([.. _waiting[index].Slots, .. slots]) };
+            if (joinsWaiting && _waiting.FindIndex(waiting => waiting.Move.To == shardName && waiting.TaskId is null) is var index and >= 0)
+                _waiting[index] = _waiting[index].With(SlotRange.Join([.. _waiting[index].Move.Slots, .. slots]));
             else
-                _waiting.Add(new SlotMove(NewId(), Cluster.ShardName, shardName, slots));
+                _waiting.Add(new WaitingMove(new SlotMove(NewId(), Cluster.ShardName, shardName, slots), _host.NowMs, taskId));
         }
 
         BeginNext();
@@ -103,16 +111,19 @@ internal sealed class SlotMover
         Current?.Cancel();
     }
 
+    /// <summary>Ends one move. Returns false if it is over, or being decided.</summary>
+    public bool Cancel(SlotMove move) => _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
+
     /// <summary>Keeps one slot here, unless its move is being decided. The other slots of its move begin anew without it.</summary>
     public void Cancel(int slot)
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())
-            _waiting.Insert(0, current.Move with { Id = NewId() });
-        var index = _waiting.FindIndex(move => move.Has(slot));
+            _waiting.Insert(0, new WaitingMove(current.Move with { Id = NewId() }, _host.NowMs, TaskId: null));
+        var index = _waiting.FindIndex(waiting => waiting.Move.Has(slot));
         if (index < 0)
             return;
-        _waiting[index] = _waiting[index] with { Slots = [.. _waiting[index].Slots.SelectMany(range => range.Without([new SlotRange(slot, slot)]))] };
-        if (_waiting[index].Slots.Count == 0)
+        _waiting[index] = _waiting[index].With([.. _waiting[index].Move.Slots.SelectMany(range => range.Without([new SlotRange(slot, slot)]))]);
+        if (_waiting[index].Move.Slots.Count == 0)
             _waiting.RemoveAt(index);
     }
 
@@ -121,6 +132,7 @@ internal sealed class SlotMover
     {
         if (isNewMap && Cluster.View.Map is { } map)
             Current?.OnMap(map);
+        Tasks.Look();
         EndMovesLeftBehind();
     }
 
@@ -128,6 +140,7 @@ internal sealed class SlotMover
     public void Cron()
     {
         _giver.Cron(VersionAtRest);
+        Tasks.Look();
         if (_host.Engine.Replication.IsReplica)
         {
             _waiting.Clear();
@@ -162,11 +175,11 @@ internal sealed class SlotMover
     {
         if (Current is not null || _waiting.Count == 0)
             return;
-        var move = _waiting[0];
+        var (move, _, taskId) = _waiting[0];
         _waiting.RemoveAt(0);
         if (_transfers.Count == ReportsKept)
             _transfers.RemoveAt(0);
-        _transfers.Add(new SlotTransfer(_host, move, OnEnded));
+        _transfers.Add(new SlotTransfer(_host, move, OnEnded) { TaskId = taskId });
     }
 
     private void EndMovesLeftBehind()
@@ -176,5 +189,10 @@ internal sealed class SlotMover
         _askAt = Now + SlotChangeRequests.RepeatAfterMs;
         if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
             _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
+    }
+
+    private sealed record WaitingMove(SlotMove Move, long AskedAtMs, string? TaskId)
+    {
+        public WaitingMove With(IReadOnlyList<SlotRange> slots) => this with { Move = Move with { Slots = slots } };
     }
 }

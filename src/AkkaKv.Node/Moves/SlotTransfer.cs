@@ -49,6 +49,9 @@ internal sealed class SlotTransfer
     /// <summary>The slots and their target.</summary>
     public SlotMove Move { get; }
 
+    /// <inheritdoc cref="SlotMoveReport.TaskId"/>
+    public string? TaskId { get; init; }
+
     /// <summary>How the move has ended; null while it goes on.</summary>
     public MoveOutcome? Outcome => Stage == Over ? _state.Outcome : null;
 
@@ -57,6 +60,7 @@ internal sealed class SlotTransfer
         Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent, _attempt?.UnsentBytes ?? 0, _pauseMs)
     {
         IsBeingChecked = !_history.HasPassedChecks && Stage != Over,
+        TaskId = TaskId,
     };
 
     private ExportStage Stage => _state.Stage;

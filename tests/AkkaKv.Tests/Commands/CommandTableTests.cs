@@ -73,7 +73,7 @@ public sealed class CommandTableTests
         string[] withoutKeys =
         [
             "flushall", "flushdb", "swapdb", "randomkey", "keys", "scan", "dbsize", "restore-asking", "wait", "function|delete", "function|flush",
-            "function|load", "function|restore", "lolwut", "memory|usage", "pfselftest",
+            "function|load", "function|restore", "lolwut", "memory|usage", "pfselftest", "cluster|flushslot", "trimslots",
         ];
         foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.Has(CommandFlags.Write | CommandFlags.ReadOnly)))
         {

@@ -31,7 +31,8 @@ internal static class ClusterCommands
     {
         if (FindKnown(context) is { } cluster)
         {
-            context.Reply.Verbatim(Encoding.ASCII.GetBytes(ClusterText.Info(cluster, context.Engine.Settings.RequiresFullCoverage)), "txt"u8);
+            string info = ClusterText.Info(cluster, context.Settings.RequiresFullCoverage) + (context.Settings.RepliesAsRedis8 ? ClusterText.MigrationInfo(context.Engine) : "");
+            context.Reply.Verbatim(Encoding.ASCII.GetBytes(info), "txt"u8);
         }
     }
 

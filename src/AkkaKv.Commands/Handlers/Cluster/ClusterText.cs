@@ -34,6 +34,14 @@ internal static class ClusterText
         return string.Concat(fields.Select(field => string.Create(CultureInfo.InvariantCulture, $"{field.Name}:{field.Value}\r\n")));
     }
 
+    /// <summary>The fields of Redis 8's CLUSTER INFO by which tools wait for the end of a slot migration.</summary>
+    public static string MigrationInfo(CommandEngine engine)
+    {
+        int tasks = engine.Server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
+        return string.Create(
+            CultureInfo.InvariantCulture, $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(engine.ForeignKeys.IsRemoving ? 1 : 0)}\r\n");
+    }
+
     /// <summary>CLUSTER NODES, a line for each.</summary>
     public static IEnumerable<string> Nodes(ClusterState cluster)
     {

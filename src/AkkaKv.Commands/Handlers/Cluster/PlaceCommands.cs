@@ -30,9 +30,15 @@ internal static class PlaceCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER REPLICATE id: this node belongs to the shard of that master from now on.</summary>
+    /// <summary>CLUSTER REPLICATE id: this node belongs to the shard of that master from now on. With NO ONE a replica leaves its shard.</summary>
     public static void Replicate(CommandContext context)
     {
+        if (context.Args.Count > 3)
+        {
+            ReplicateNoOne(context);
+            return;
+        }
+
         if (FindArranged(context) is not { } cluster || ClusterCommands.FindKnown(context) is null)
         {
             return;
@@ -126,6 +132,33 @@ internal static class PlaceCommands
         {
             context.Reply.Ok();
         }
+    }
+
+    /// <summary>As in Valkey, it is no failover: the replica starts anew without slots and keys. A master stays what it is.</summary>
+    private static void ReplicateNoOne(CommandContext context)
+    {
+        if (context.Args.Count != 4 || !context.IsWord(2, "NO"u8) || !context.IsWord(3, "ONE"u8))
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
+        if (FindArranged(context) is not { } cluster)
+        {
+            return;
+        }
+
+        if (cluster.Gathering is { } gathering)
+        {
+            gathering.Replicate("", context.NowMs);
+            GatheringCommands.Show(cluster, gathering);
+        }
+        else if (cluster.ShardName.Length > 0 && context.Engine.Replication.IsReplica)
+        {
+            context.Engine.Server.ChangePlace("", []);
+        }
+
+        context.Reply.Ok();
     }
 
     private static bool HasSlots(ClusterState cluster, CommandContext context) =>

@@ -16,12 +16,20 @@ internal static class SetSlotCommand
 {
     public static void Run(CommandContext context)
     {
-        if (ClusterCommands.FindKnown(context) is not { } cluster || !ClusterCommands.TryReadSlot(context, "ERR Invalid or out of range slot"u8, out int slot))
+        // Valkey tells its replicas of the state of a slot in this way. It changes no key.
+        if (context.IsFromMaster)
+        {
+            context.Reply.Ok();
+            return;
+        }
+
+        if (ClusterCommands.FindKnown(context) is not { } cluster || !ClusterCommands.TryReadSlot(context, "ERR Invalid or out of range slot"u8, out int slot)
+            || !TryReadTimeouts(context, out int count))
         {
             return;
         }
 
-        if (context.IsWord(3, "STABLE"u8) && context.Args.Count == 4)
+        if (context.IsWord(3, "STABLE"u8) && count == 4)
         {
             if (cluster.Owns(slot))
             {
@@ -33,7 +41,7 @@ internal static class SetSlotCommand
         }
 
         bool isMigrating = context.IsWord(3, "MIGRATING"u8);
-        if (context.Args.Count != 5 || !(isMigrating || context.IsWord(3, "IMPORTING"u8) || context.IsWord(3, "NODE"u8)))
+        if (count != 5 || !(isMigrating || context.IsWord(3, "IMPORTING"u8) || context.IsWord(3, "NODE"u8)))
         {
             context.Reply.Error("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP"u8);
             return;
@@ -58,6 +66,34 @@ internal static class SetSlotCommand
         {
             context.Reply.Ok();
         }
+    }
+
+    /// <summary>
+    /// Checks Valkey's TIMEOUT, and counts the arguments before it. It limits the wait for replicas to learn the slot's state; here they learn it from the sentinels, so it has no effect.
+    /// </summary>
+    private static bool TryReadTimeouts(CommandContext context, out int count)
+    {
+        count = context.Args.Count;
+        int first = context.IsWord(3, "STABLE"u8) ? 4 : 5;
+        int at = first;
+        for (; at < count && context.IsWord(at, "TIMEOUT"u8); at += 2)
+        {
+            if (at + 1 == count)
+            {
+                context.Reply.Error("ERR Missing timeout value"u8);
+                return false;
+            }
+
+            bool isNumber = DecimalNumber.TryParse(context.Args[at + 1], out long timeoutMs);
+            if (!isNumber || timeoutMs < 0)
+            {
+                context.Reply.Error(isNumber ? "ERR timeout is negative"u8 : "ERR timeout is not an integer or out of range"u8);
+                return false;
+            }
+        }
+
+        count = at == count ? first : count;
+        return true;
     }
 
     /// <summary>NODE is the last that a tool says about a slot, so it waits until the target has accepted the move, and tells if it has not.</summary>

@@ -47,7 +47,9 @@ internal static class SlotMoveCommands
             return;
         }
 
-        IReadOnlyList<SlotMoveReport> reports = context.Engine.Server.GetSlotMoves();
+        // Valkey also lists the moves that have not begun, and valkey-cli gives up if its own is missing.
+        IReadOnlyList<SlotMoveReport>? waiting = context.Settings.RepliesAsRedis8 ? context.Engine.Server.SlotTasks?.GetWaitingMoves() : null;
+        IReadOnlyList<SlotMoveReport> reports = [.. waiting ?? [], .. context.Engine.Server.GetSlotMoves()];
         ReplyWriter reply = context.Reply;
         reply.Array(reports.Count);
         foreach (SlotMoveReport report in reports)
@@ -228,13 +230,13 @@ internal static class SlotMoveCommands
         return true;
     }
 
-    private static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, string value)
+    internal static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, string value)
     {
         reply.Bulk(name);
         reply.Bulk(value);
     }
 
-    private static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
+    internal static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
     {
         reply.Bulk(name);
         reply.Integer(value);

@@ -42,6 +42,13 @@ internal static class ClusterSamples
         new("cluster|shards", "CLUSTER SHARDS", ReplyShape.Error),
         new("cluster|slaves", "CLUSTER SLAVES id", ReplyShape.Error),
         new("cluster|slots", "CLUSTER SLOTS", ReplyShape.Error),
+        new("cluster|exportslots", "CLUSTER EXPORTSLOTS id shard 0 1", ReplyShape.Error),
+        new("cluster|flushslot", "CLUSTER FLUSHSLOT 1", ReplyShape.Error),
+        new("cluster|migration", "CLUSTER MIGRATION STATUS ALL", ReplyShape.Error),
+        new("cluster|slot-stats", "CLUSTER SLOT-STATS SLOTSRANGE 0 1", ReplyShape.Error),
+        new("cluster|syncslots", "CLUSTER SYNCSLOTS ACK", ReplyShape.Error),
+        new("clusterscan", "CLUSTERSCAN 0", ReplyShape.Error),
+        new("trimslots", "TRIMSLOTS RANGES 1 0 1", ReplyShape.Error),
         new("readonly", "READONLY", ReplyShape.Error),
         new("readwrite", "READWRITE", ReplyShape.Error),
     ];

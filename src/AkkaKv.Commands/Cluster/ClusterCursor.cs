@@ -1,0 +1,106 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>The cursor of CLUSTERSCAN: <c>version.base.table-{tag}-position</c>. The tag hashes to <see cref="Slot"/>, so clients and routers send it to that slot's shard as if it were a key.</summary>
+/// <remarks>
+/// All slots below <see cref="Slot"/> are done. Slots have no index, so one pass over a shard's table returns the keys of all its slots from there on. While the slot map stays the same, that
+/// also completes every shard that has a slot from <see cref="Base"/> up to <see cref="Slot"/>. With another map only the first statement holds, and some keys are returned again.
+/// </remarks>
+/// <param name="Slot">The first slot that is not done.</param>
+/// <param name="MapVersion">The slot map under which the passes since <paramref name="Base"/> were begun; 0: none was.</param>
+/// <param name="Base">The slot at which the first of those passes began.</param>
+/// <param name="Table">Stands for the hash table in which <paramref name="Position"/> has a meaning.</param>
+/// <param name="Position">The table's own cursor.</param>
+internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)
+{
+    private const int LengthMax = 128;
+
+    private static readonly Lazy<int[]> Tags = new(FindTags);
+
+    /// <summary>The same for the nodes of a shard that share a hash seed. It does not give the seed away.</summary>
+    public static uint TableOf(string shardName, ulong hashSeed) =>
+        BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{hashSeed} {shardName}")))) >> 8;
+
+    /// <summary>Reads a cursor. If its first part is not ours, as in Valkey's <c>0-{tag}-0</c>, the scan begins anew at the tag's slot.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, out ClusterCursor cursor)
+    {
+        cursor = default;
+        int open = text.IndexOf("-{"u8);
+        int close = text.IndexOf("}-"u8);
+        if (text.Length > LengthMax || open < 0 || close <= open + 2
+            || !ulong.TryParse(text[(close + 2)..], NumberStyles.None, CultureInfo.InvariantCulture, out ulong position))
+        {
+            return false;
+        }
+
+        cursor = new ClusterCursor(KeySlot.Of(text));
+        if (Encoding.Latin1.GetString(text[..open]).Split('.') is [var first, var second, var third]
+            && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long version)
+            && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out int start) && start <= cursor.Slot
+            && uint.TryParse(third, NumberStyles.None, CultureInfo.InvariantCulture, out uint table))
+        {
+            cursor = new ClusterCursor(cursor.Slot, version, start, table, position);
+        }
+
+        return true;
+    }
+
+    /// <summary>The cursor with which the shard that has <see cref="Slot"/> goes on. A pass begins anew in another table, or if the slot has arrived since it began.</summary>
+    public ClusterCursor Resume(SlotMap map, uint table)
+    {
+        if (Position != 0 && Table == table && MapVersion <= map.Version && map.SinceOf(Slot) <= MapVersion)
+        {
+            return this;
+        }
+
+        return new ClusterCursor(Slot, map.Version, MapVersion == map.Version ? Base : Slot, table);
+    }
+
+    /// <summary>The cursor after the end of a pass; null: all slots are done.</summary>
+    public ClusterCursor? AfterPass(SlotMap map)
+    {
+        bool isSameMap = MapVersion == map.Version;
+        var done = new HashSet<int> { -1 };
+        for (int slot = isSameMap ? Base : Slot; slot <= Slot; slot++)
+        {
+            done.Add(map.IndexOfOwner(slot));
+        }
+
+        for (int slot = Slot + 1; slot < KeySlot.Count; slot++)
+        {
+            if (!done.Contains(map.IndexOfOwner(slot)) || (!isSameMap && map.SinceOf(slot) > MapVersion))
+            {
+                return isSameMap ? new ClusterCursor(slot, MapVersion, Base) : new ClusterCursor(slot);
+            }
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{MapVersion}.{Base}.{Table}-{{{Tags.Value[Slot]}}}-{Position}");
+
+    /// <summary>For each slot the smallest positive number whose digits hash to it.</summary>
+    private static int[] FindTags()
+    {
+        int[] tags = new int[KeySlot.Count];
+        Span<byte> digits = stackalloc byte[10];
+        for (int number = 1, missing = tags.Length; missing > 0; number++)
+        {
+            Utf8Formatter.TryFormat(number, digits, out int length);
+            int slot = KeySlot.Of(digits[..length]);
+            if (tags[slot] == 0)
+            {
+                tags[slot] = number;
+                missing--;
+            }
+        }
+
+        return tags;
+    }
+}

@@ -1,0 +1,82 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>The time and traffic of each slot's commands, for CLUSTER SLOT-STATS. It takes no memory until <c>cluster-slot-stats-enabled</c> is set.</summary>
+internal sealed class SlotUsage(CommandEngine engine)
+{
+    private readonly SlotCheck _slots = new(engine);
+    private Counters[]? _counters;
+
+    /// <summary>What was counted for a slot since it came to this shard, or since CONFIG RESETSTAT.</summary>
+    public Counters Of(int slot) => _counters?[slot] ?? default;
+
+    /// <summary>A command has run. Those of a transaction count one by one; those of a script count as the script, for the slot of its declared keys.</summary>
+    public void Count(CommandContext context, CommandRow row, in Arguments request, long nanoseconds, long replyBytes)
+    {
+        if (row.Keys.Count == 0 || context.IsInScript || engine.Cluster is not { } cluster)
+        {
+            return;
+        }
+
+        int slot = _slots.SlotOf(cluster, row, request);
+        if (slot < 0 || !cluster.Owns(slot))
+        {
+            return;
+        }
+
+        _counters ??= new Counters[KeySlot.Count];
+        ref Counters counters = ref _counters[slot];
+        SlotMetrics metrics = engine.Settings.SlotMetrics;
+        if ((metrics & SlotMetrics.Cpu) != 0)
+        {
+            counters.Nanoseconds += nanoseconds;
+        }
+
+        if ((metrics & SlotMetrics.Network) != 0)
+        {
+            counters.BytesIn += request.Raw.IsEmpty ? EncodedLength(request) : request.Raw.Length;
+            counters.BytesOut += context.IsFromMaster ? 0 : Math.Max(0, replyBytes);
+        }
+    }
+
+    /// <summary>CONFIG RESETSTAT.</summary>
+    public void Reset() => _counters.AsSpan().Clear();
+
+    /// <summary>The slot map has changed. A slot that returns later begins at zero.</summary>
+    public void ForgetLostSlots(ClusterState cluster)
+    {
+        for (int slot = 0; slot < _counters?.Length; slot++)
+        {
+            if (!cluster.Owns(slot))
+            {
+                _counters[slot] = default;
+            }
+        }
+    }
+
+    /// <summary>The length in RESP of a request whose bytes were not kept.</summary>
+    private static long EncodedLength(in Arguments request)
+    {
+        long length = HeaderLength(request.Count);
+        for (int i = 0; i < request.Count; i++)
+        {
+            length += HeaderLength(request[i].Length) + request[i].Length + "\r\n".Length;
+        }
+
+        return length;
+    }
+
+    private static int HeaderLength(int number) => number < 10 ? "$0\r\n".Length : 1 + HeaderLength(number / 10);
+
+    /// <summary>The counters of one slot.</summary>
+    internal struct Counters
+    {
+        public long Nanoseconds;
+        public long BytesIn;
+        public long BytesOut;
+    }
+}

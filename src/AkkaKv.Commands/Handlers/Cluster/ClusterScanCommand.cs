@@ -1,0 +1,182 @@
+using System.Text;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Handlers.Cluster;
+
+/// <summary>CLUSTERSCAN. The gates have treated the cursor as a key, so this node serves its slot; <see cref="ClusterCursor"/> says why no key is missed.</summary>
+internal static class ClusterScanCommand
+{
+    private const long DefaultCount = 10;
+
+    // A table with few keys in many buckets must not make one call walk it all.
+    private const long StepsPerKeyWanted = 10;
+
+    /// <summary>CLUSTERSCAN cursor [MATCH pattern] [COUNT n] [TYPE name] [SLOT slot]. A router's client may use it, too: it need not know of slots.</summary>
+    public static void Run(CommandContext context)
+    {
+        if (context.Engine.Cluster is not { View.Map: { } map } cluster)
+        {
+            context.Reply.Error("ERR This instance has cluster support disabled"u8);
+            return;
+        }
+
+        var search = new Search { Cluster = cluster, Pattern = "*"u8, Count = DefaultCount, NowMs = context.NowMs, Found = [] };
+        if (!TryReadOptions(context, ref search))
+        {
+            return;
+        }
+
+        ClusterCursor? next;
+        if (context.Args[1].SequenceEqual("0"u8))
+        {
+            next = new ClusterCursor(search.OnlySlot ?? 0);
+        }
+        else if (!ClusterCursor.TryParse(context.Args[1], out ClusterCursor cursor))
+        {
+            context.Reply.Error("ERR Invalid cursor"u8);
+            return;
+        }
+        else if (search.OnlySlot is { } only && only != cursor.Slot)
+        {
+            context.Reply.Error("ERR Cursor slot mismatch with SLOT argument"u8);
+            return;
+        }
+        else
+        {
+            cursor = cursor.Resume(map, ClusterCursor.TableOf(cluster.ShardName, context.Store.HashSeed));
+            ulong position = search.Continue(context.Database, cursor);
+            next = position != 0 ? cursor with { Position = position } : search.OnlySlot is null ? cursor.AfterPass(map) : null;
+        }
+
+        context.Reply.Array(2);
+        context.Reply.Bulk(next?.ToString() ?? "0");
+        context.Reply.Array(search.Found.Count);
+        foreach (byte[] key in search.Found)
+        {
+            context.Reply.Bulk(key);
+        }
+    }
+
+    private static bool TryReadOptions(CommandContext context, ref Search search)
+    {
+        for (int i = 2; i < context.Args.Count; i += 2)
+        {
+            bool hasValue = i + 1 < context.Args.Count;
+            if (hasValue && context.IsWord(i, "MATCH"u8))
+            {
+                search.Pattern = context.Args[i + 1];
+            }
+            else if (hasValue && context.IsWord(i, "COUNT"u8))
+            {
+                if (!context.TryReadInteger(i + 1, out search.Count))
+                {
+                    return false;
+                }
+
+                if (search.Count < 1)
+                {
+                    context.Reply.Error(ErrorText.Syntax);
+                    return false;
+                }
+            }
+            else if (hasValue && context.IsWord(i, "TYPE"u8))
+            {
+                search.Type = FindType(context.Args[i + 1]);
+                if (search.Type is null)
+                {
+                    context.Reply.Error($"ERR unknown type name '{ErrorText.Shown(context.Args[i + 1])}'");
+                    return false;
+                }
+            }
+            else if (hasValue && context.IsWord(i, "SLOT"u8))
+            {
+                if (search.OnlySlot is not null)
+                {
+                    context.Reply.Error("ERR SLOT option can only be specified once"u8);
+                    return false;
+                }
+
+                if (!SlotArguments.TryRead(context, i + 1, out int slot))
+                {
+                    return false;
+                }
+
+                search.OnlySlot = slot;
+            }
+            else
+            {
+                context.Reply.Error(ErrorText.Syntax);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static DataType? FindType(ReadOnlySpan<byte> name)
+    {
+        foreach (DataType type in Enum.GetValues<DataType>())
+        {
+            if (Ascii.EqualsIgnoreCase(ValueTypes.Of(type).Name, name))
+            {
+                return type;
+            }
+        }
+
+        return null;
+    }
+
+    private ref struct Search
+    {
+        public ClusterState Cluster;
+        public ReadOnlySpan<byte> Pattern;
+        public DataType? Type;
+        public int? OnlySlot;
+        public long Count;
+        public long NowMs;
+        public List<byte[]> Found;
+
+        private int _firstSlot;
+        private long _seen;
+
+        /// <summary>Looks at some more keys. Returns the table's next cursor, 0 at the end of the pass.</summary>
+        public ulong Continue(Database database, ClusterCursor cursor)
+        {
+            if (OnlySlot is { } slot && database.CountOfGroup(slot) == 0)
+            {
+                return 0;
+            }
+
+            _firstSlot = cursor.Slot;
+            ulong position = cursor.Position;
+            long stepsLeft = Math.Min(Count, long.MaxValue / StepsPerKeyWanted) * StepsPerKeyWanted;
+            do
+            {
+                position = database.Scan(position, ref this, Visit);
+            }
+            while (position != 0 && stepsLeft-- > 0 && _seen < Count);
+            return position;
+        }
+
+        private static void Visit(ref Search search, Entry entry)
+        {
+            int slot = KeySlot.Of(entry.Key);
+            if (slot < search._firstSlot || slot > search.OnlySlot || !search.Cluster.Owns(slot))
+            {
+                return;
+            }
+
+            search._seen++;
+            if (!entry.IsExpired(search.NowMs) && (search.Type is null || entry.Type == search.Type)
+                && (GlobPattern.IsMatchAll(search.Pattern) || GlobPattern.IsMatch(search.Pattern, entry.Key)))
+            {
+                search.Found.Add(entry.Key.ToArray());
+            }
+        }
+    }
+}

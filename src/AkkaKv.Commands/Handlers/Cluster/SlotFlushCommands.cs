@@ -1,0 +1,187 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Handlers.Cluster;
+
+/// <summary>
+/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client removes by them only keys that this shard serves; <see cref="ForeignKeys"/> alone decides about all others. A master's stream or a file
+/// removes what it names, also on a node without shards.
+/// </summary>
+internal static class SlotFlushCommands
+{
+    private const int KeysPerCommand = 128;
+
+    /// <summary>CLUSTER FLUSHSLOT slot [ASYNC | SYNC].</summary>
+    public static void FlushSlot(CommandContext context)
+    {
+        ClusterState? cluster = null;
+        if (!context.IsFromMaster && (cluster = ClusterCommands.FindKnown(context)) is null)
+        {
+            return;
+        }
+
+        if (context.Args.Count > 4)
+        {
+            context.WrongSubcommand();
+            return;
+        }
+
+        if (!SlotArguments.TryRead(context, 2, out int slot))
+        {
+            return;
+        }
+
+        bool inBackground = context.Args.Count == 3 ? context.Settings.LazyFreeLazyUserFlush : context.IsWord(3, "ASYNC"u8);
+        if (context.Args.Count == 4 && !inBackground && !context.IsWord(3, "SYNC"u8))
+        {
+            context.Reply.Error(ErrorText.Syntax);
+        }
+        else if (cluster is not null && !cluster.Owns(slot))
+        {
+            AnswerForForeign(context, cluster, [slot]);
+        }
+        else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
+        {
+            // A script that declares a key of another slot has not waited for the move.
+            context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
+        }
+        else
+        {
+            Remove(context, [new SlotRange(slot, slot)], inBackground, publishesEvents: true);
+            context.Reply.Ok();
+        }
+    }
+
+    /// <summary>TRIMSLOTS RANGES count first last [first last ...].</summary>
+    public static void Trim(CommandContext context)
+    {
+        ClusterState? cluster = null;
+        if ((!context.IsFromMaster && (cluster = ClusterCommands.FindKnown(context)) is null) || ReadRanges(context) is not { } ranges)
+        {
+            return;
+        }
+
+        if (cluster is null)
+        {
+            Remove(context, ranges, inBackground: true, publishesEvents: false);
+            context.Reply.Ok();
+        }
+        else if (SlotArguments.Each(ranges).FirstOrDefault(cluster.Owns, -1) is var served and >= 0)
+        {
+            context.Reply.Error($"ERR the slot {served} is served by this node");
+        }
+        else
+        {
+            AnswerForForeign(context, cluster, SlotArguments.Each(ranges));
+        }
+    }
+
+    private static List<SlotRange>? ReadRanges(CommandContext context)
+    {
+        if (!context.IsWord(1, "RANGES"u8))
+        {
+            context.Reply.Error("ERR missing ranges argument"u8);
+            return null;
+        }
+
+        if (!context.TryReadInteger(2, out long count))
+        {
+            return null;
+        }
+
+        if (count is < 1 or > KeySlot.Count || context.Args.Count != 3 + (2 * count))
+        {
+            context.Reply.Error("ERR invalid number of ranges"u8);
+            return null;
+        }
+
+        return SlotArguments.ReadRanges(context, 3);
+    }
+
+    /// <summary>Keys that a move has left behind are hidden, and being removed already. Any others may be the only copy.</summary>
+    private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
+    {
+        ForeignKeys foreign = context.Engine.ForeignKeys;
+        int needed = slots.FirstOrDefault(slot => foreign.CountOf(slot) > 0 && !foreign.Proofs.AllowsRemoval(slot), -1);
+        if (needed < 0)
+        {
+            context.Reply.Ok();
+        }
+        else if (cluster.View.Map!.MoveOf(needed)?.To == cluster.ShardName)
+        {
+            context.Reply.Error($"ERR Slot {needed} is being imported; cancel its move instead");
+        }
+        else
+        {
+            context.Reply.Error($"ERR Slot {needed} has stray keys here, which may exist nowhere else. CLUSTER DELSTRAYKEYS keeps the data files aside and removes them");
+        }
+    }
+
+    /// <summary>Slots have no index, so all keys are looked at, in every database that may have some of them.</summary>
+    private static void Remove(CommandContext context, List<SlotRange> ranges, bool inBackground, bool publishesEvents)
+    {
+        context.PropagateNothing();
+        var search = new Search(new bool[KeySlot.Count], []);
+        foreach (SlotRange range in ranges)
+        {
+            search.IsWanted.AsSpan(range.First, range.Count).Fill(true);
+        }
+
+        for (int index = 0; index < context.Store.DatabaseCount; index++)
+        {
+            Database database = context.Store[index];
+            if (database.Count == 0 || (context.Engine.Cluster is not null && SlotArguments.Each(ranges).All(slot => database.CountOfGroup(slot) == 0)))
+            {
+                continue;
+            }
+
+            ulong cursor = 0;
+            do
+            {
+                cursor = database.Scan(cursor, ref search, static (ref Search it, Entry entry) => it.Visit(entry));
+                if (search.Found.Count >= (cursor == 0 ? 1 : KeysPerCommand))
+                {
+                    RemoveFound(context, database, search.Found, inBackground, publishesEvents);
+                }
+            }
+            while (cursor != 0);
+        }
+    }
+
+    private static void RemoveFound(CommandContext context, Database database, List<byte[]> keys, bool inBackground, bool publishesEvents)
+    {
+        Propagation propagation = context.Engine.Propagation;
+        propagation.Add(database.Index, 1 + keys.Count);
+        propagation.AddArgument(inBackground ? "UNLINK"u8 : "DEL"u8);
+        foreach (byte[] key in keys)
+        {
+            propagation.AddArgument(key);
+            if (!context.Engine.LazyFree.Remove(database, key, inBackground))
+            {
+                continue;
+            }
+
+            context.SignalModified(database, key);
+            if (publishesEvents)
+            {
+                context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key, database);
+            }
+        }
+
+        keys.Clear();
+    }
+
+    private readonly record struct Search(bool[] IsWanted, List<byte[]> Found)
+    {
+        public void Visit(Entry entry)
+        {
+            if (IsWanted[KeySlot.Of(entry.Key)])
+            {
+                Found.Add(entry.Key.ToArray());
+            }
+        }
+    }
+}

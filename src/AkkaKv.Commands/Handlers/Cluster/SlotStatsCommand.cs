@@ -1,0 +1,140 @@
+using System.Text;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Handlers.Cluster;
+
+/// <summary>CLUSTER SLOT-STATS, for the slots of this node's shard.</summary>
+internal static class SlotStatsCommand
+{
+    /// <summary>In the order of Redis's reply.</summary>
+    private static readonly Metric[] Metrics =
+    [
+        new("key-count", SlotMetrics.None, (engine, _, slot) => engine.ForeignKeys.CountOf(slot)),
+        new("memory-bytes", SlotMetrics.Memory, (_, bytes, slot) => bytes[slot]),
+        new("cpu-usec", SlotMetrics.Cpu, (engine, _, slot) => engine.Slots.Usage.Of(slot).Nanoseconds / 1000),
+        new("network-bytes-in", SlotMetrics.Network, (engine, _, slot) => engine.Slots.Usage.Of(slot).BytesIn),
+        new("network-bytes-out", SlotMetrics.Network, (engine, _, slot) => engine.Slots.Usage.Of(slot).BytesOut),
+    ];
+
+    /// <summary>CLUSTER SLOT-STATS SLOTSRANGE first last, or ORDERBY metric [LIMIT n] [ASC | DESC].</summary>
+    public static void Run(CommandContext context)
+    {
+        if (ClusterCommands.FindKnown(context) is not { } cluster)
+        {
+            return;
+        }
+
+        CommandEngine engine = context.Engine;
+        Metric[] shown = Array.FindAll(Metrics, metric => engine.Settings.SlotMetrics.HasFlag(metric.Needs));
+        if (ReadQuery(context, shown) is not { } query)
+        {
+            return;
+        }
+
+        long[]? bytes = engine.Settings.SlotMetrics.HasFlag(SlotMetrics.Memory) ? engine.Slots.Memory.Find(context.NowMs, context.MayWait) : [];
+        if (bytes is null)
+        {
+            engine.Block(context.Session, new BlockedByMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            return;
+        }
+
+        IEnumerable<int> owned = Enumerable.Range(query.Range.First, query.Range.Count).Where(cluster.Owns);
+        List<int> slots = query.Order is { } order ? [.. owned.OrderBy(slot => (query.IsAscending ? 1 : -1) * order.Read(engine, bytes, slot)).Take(query.Limit)] : [.. owned];
+        ReplyWriter reply = context.Reply;
+        reply.Array(slots.Count);
+        foreach (int slot in slots)
+        {
+            reply.Array(2);
+            reply.Integer(slot);
+            reply.Map(shown.Length);
+            foreach (Metric metric in shown)
+            {
+                reply.Bulk(metric.Name);
+                reply.Integer(metric.Read(engine, bytes, slot));
+            }
+        }
+    }
+
+    private static Query? ReadQuery(CommandContext context, Metric[] shown)
+    {
+        if (context.IsWord(2, "ORDERBY"u8))
+        {
+            return ReadOrder(context, shown);
+        }
+
+        if (!context.IsWord(2, "SLOTSRANGE"u8) || context.Args.Count != 5)
+        {
+            context.WrongSubcommand();
+            return null;
+        }
+
+        if (!SlotArguments.TryRead(context, 3, out int first) || !SlotArguments.TryRead(context, 4, out int last))
+        {
+            return null;
+        }
+
+        if (first > last)
+        {
+            context.Reply.Error($"ERR Start slot number {first} is greater than end slot number {last}");
+            return null;
+        }
+
+        return new Query(new SlotRange(first, last));
+    }
+
+    private static Query? ReadOrder(CommandContext context, Metric[] shown)
+    {
+        if (Array.Find(shown, metric => Ascii.EqualsIgnoreCase(context.Args[3], metric.Name)) is not { } order)
+        {
+            context.Reply.Error("ERR Unrecognized sort metric for ORDERBY."u8);
+            return null;
+        }
+
+        var query = new Query(new SlotRange(0, KeySlot.Count - 1), order);
+        (int limits, int directions) = (0, 0);
+        for (int i = 4; i < context.Args.Count; i++)
+        {
+            if (context.IsWord(i, "LIMIT"u8) && i + 1 < context.Args.Count)
+            {
+                if (!DecimalNumber.TryParse(context.Args[++i], out long limit) || limit is < 1 or > KeySlot.Count)
+                {
+                    context.Reply.Error("ERR Limit has to lie in between 1 and 16384 (maximum number of slots)."u8);
+                    return null;
+                }
+
+                query = query with { Limit = (int)limit };
+                limits++;
+            }
+            else if (context.IsWord(i, "ASC"u8) || context.IsWord(i, "DESC"u8))
+            {
+                query = query with { IsAscending = context.IsWord(i, "ASC"u8) };
+                directions++;
+            }
+            else
+            {
+                context.Reply.Error(ErrorText.Syntax);
+                return null;
+            }
+
+            if (limits > 1 || directions > 1)
+            {
+                context.Reply.Error("ERR Multiple filters of the same type are disallowed."u8);
+                return null;
+            }
+        }
+
+        return query;
+    }
+
+    /// <param name="Name">Its field in the reply.</param>
+    /// <param name="Needs">What has to be enabled for it.</param>
+    /// <param name="Read">Its value, from the engine, the memory of all slots, and the slot.</param>
+    private sealed record Metric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
+
+    private sealed record Query(SlotRange Range, Metric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);
+}

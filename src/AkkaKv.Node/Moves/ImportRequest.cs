@@ -1,0 +1,131 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>
+/// One CLUSTER MIGRATION IMPORT at its target: asks the source for a move, and then how it goes. It only watches, so losing it loses no data. What the source says of the end
+/// counts only when this node's slot map has no such move any more, because the sentinels may complete one whose source is gone.
+/// </summary>
+internal sealed class ImportRequest
+{
+    private const long AskEveryMs = 250;
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+
+    private readonly MoveHost _host;
+    private SlotTask _task;
+    private (string State, string Error)? _verdict;
+    private bool _isCalling;
+    private bool _isCancelWanted;
+    private long _askAt;
+
+    /// <summary>Sends the request. It is never repeated: a source that has taken it may have finished, or been told to cancel.</summary>
+    public ImportRequest(MoveHost host, SlotTask task)
+    {
+        (_host, _task) = (host, task);
+        Call(OnRequested, [["CLUSTER", "EXPORTSLOTS", task.Id, task.To, .. task.Slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"])]]);
+    }
+
+    /// <summary>For operators.</summary>
+    public SlotTask Report => !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
+
+    private bool IsOver => _task.EndedAtMs is not null;
+
+    private bool IsMoving => _host.Cluster.View.Map?.Moves.Any(move => move.To == _task.To && move.HasAnyOf(_task.Slots)) == true;
+
+    /// <summary>Asks the source to cancel the move. Returns false if that is too late, or was asked already.</summary>
+    public bool Cancel()
+    {
+        if (IsOver || _isCancelWanted || _verdict is not null)
+            return false;
+        (_isCancelWanted, _askAt) = (true, 0);
+        Look();
+        return true;
+    }
+
+    /// <summary>To be called several times a second, and when the slot map changes.</summary>
+    public void Look()
+    {
+        if (IsOver || _host.Cluster.View.Map is not { } map)
+            return;
+        if (_task.Slots.All(range => !range.Without(map.RangesOf(_task.To)).Any()))
+            End(SlotTask.Completed, "");
+        else if (_host.Engine.Replication.IsReplica)
+            End(SlotTask.Failed, "this node is no longer the master of its shard; the move may go on with the next one, see CLUSTER SHARDS");
+        else if (_verdict is var (state, error) && !IsMoving)
+            End(state, error);
+        else if (_verdict is null && !_isCalling && _host.Now >= _askAt)
+            AskForStatus();
+    }
+
+    private static string FieldOf(RespValue status, string name) => status.Items.Chunk(2).FirstOrDefault(pair => pair is [var key, _] && key.Text == name)?[1].Text ?? "";
+
+    private void End(string state, string error) => _task = _task with { State = state, Error = error, EndedAtMs = _host.NowMs };
+
+    private void AskForStatus()
+    {
+        string[] status = ["CLUSTER", "MIGRATION", "STATUS", "ID", _task.Id];
+        Call(OnStatus, _isCancelWanted ? [["CLUSTER", "MIGRATION", "CANCEL", "ID", _task.Id], status] : [status]);
+    }
+
+    private void Call(Action<RespOutcome> answered, string[][] commands)
+    {
+        if (_host.Cluster.View.Find(_task.From)?.Master is not { } source)
+        {
+            _verdict = (SlotTask.Failed, "the source's shard is gone");
+            return;
+        }
+
+        _isCalling = true;
+        var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax, commands) with { Preamble = _host.Login(), Traffic = _host.Traffic };
+        RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new Answered(this, answered, outcome)));
+    }
+
+    private void OnRequested(RespOutcome outcome)
+    {
+        if (outcome.Answer is { IsError: true } refusal)
+            _verdict = (SlotTask.Failed, $"the source says: {refusal.Text}");
+        else if (!outcome.WasSent)
+            _verdict = (SlotTask.Failed, $"the source cannot be reached: {outcome.Error?.Message ?? "it has closed the connection"}");
+    }
+
+    private void OnStatus(RespOutcome outcome)
+    {
+        if (outcome.Answer is not { IsError: false } answer)
+        {
+            _task = _task with { Error = outcome.Answer is { } refusal ? $"the source says: {refusal.Text}" : "the source does not answer" };
+            return;
+        }
+
+        if (answer.Items is not [var status, ..])
+        {
+            _verdict = _isCancelWanted ? (SlotTask.Canceled, "") : (SlotTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
+            return;
+        }
+
+        var (state, error) = (FieldOf(status, "state"), FieldOf(status, "last_error"));
+        _task = _task with { Error = error };
+        if (FieldOf(status, "slots") != _task.SlotText)
+            _verdict = (SlotTask.Canceled, "an operator has kept some of the slots at the source");
+        else if (state is SlotTask.Completed or SlotTask.Failed or SlotTask.Canceled)
+            _verdict = (state, error);
+    }
+
+    private void OnAnswered(Action<RespOutcome> answered, RespOutcome outcome)
+    {
+        (_isCalling, _askAt) = (false, _host.Now + AskEveryMs);
+        if (IsOver)
+            return;
+        answered(outcome);
+        Look();
+    }
+
+    private sealed record Answered(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork
+    {
+        public void Execute(KeyspaceTurn turn) => Request.OnAnswered(Handler, Outcome);
+    }
+}

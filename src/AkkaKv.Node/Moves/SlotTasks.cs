@@ -1,0 +1,60 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>This node's moves, and the imports that it has asked for, as the tasks of CLUSTER MIGRATION.</summary>
+internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
+{
+    private const int ImportsKept = 50;
+
+    private readonly List<ImportRequest> _imports = [];
+
+    private List<SlotMoveReport> Moves => [.. mover.Waiting, .. mover.Reports];
+
+    /// <inheritdoc/>
+    public IReadOnlyList<SlotMoveReport> GetWaitingMoves() => mover.Waiting;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<SlotTask> GetAll() =>
+        [.. Moves.Select(TaskOf).Concat(_imports.Select(import => import.Report).Reverse()).OrderByDescending(task => task.CreatedAtMs)];
+
+    /// <inheritdoc/>
+    public string BeginImport(IReadOnlyList<SlotRange> slots, string sourceShard)
+    {
+        if (_imports.Count == ImportsKept)
+            _imports.RemoveAt(0);
+        var id = host.Machine.Random.NextHex(40);
+        _imports.Add(new ImportRequest(host, new SlotTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
+        return id;
+    }
+
+    /// <inheritdoc/>
+    public string? BeginExport(string taskId, IReadOnlyList<SlotRange> slots, string targetShard) => mover.Move([(slots, targetShard)], taskId: taskId);
+
+    /// <inheritdoc/>
+    public int Cancel(string? taskId) =>
+        _imports.Where(import => taskId is null || import.Report.Id == taskId).Count(import => import.Cancel())
+        + Moves.Where(report => taskId is null || TaskOf(report).Id == taskId).Count(report => mover.Cancel(report.Move));
+
+    /// <summary>To be called several times a second, and when the slot map changes. Only the newest import can be under way.</summary>
+    public void Look() => _imports.LastOrDefault()?.Look();
+
+    private static SlotTask TaskOf(SlotMoveReport report) => new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
+    {
+        State = report.State switch
+        {
+            "snapshotting" => "send-bulk-and-stream",
+            "replicating" => "send-stream",
+            "failover-paused" => "handoff-prep",
+            "failover-granted" => "handoff",
+            "success" => SlotTask.Completed,
+            "cancelled" => SlotTask.Canceled,
+            var same => same,
+        },
+        Error = report.State == "success" ? "" : report.Message,
+        EndedAtMs = report.State is "success" or "cancelled" or "failed" ? report.ChangedAtMs : null,
+        PauseMs = report.PauseMs,
+    };
+}
