@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
@@ -485,6 +486,7 @@ internal sealed class Dispatcher
         }
 
         _propagation.BeginCommand();
+        long outputBefore = reply.Output.Length;
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         Run(row);
@@ -509,6 +511,11 @@ internal sealed class Dispatcher
         _propagation.EndCommand(row, request, database.Index, changes > 0);
         context.Changes = changesBefore + changes;
         session.WriteOffset = _engine.Replication.Offset;
+
+        if (_engine.Settings.SlotMetrics != SlotMetrics.None)
+        {
+            _engine.Slots.Usage.Count(context, row, request, nanoseconds, reply.Output.Length - outputBefore);
+        }
 
         if (session.Tracking is { } tracking)
         {
