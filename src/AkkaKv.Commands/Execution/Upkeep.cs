@@ -37,6 +37,7 @@ internal sealed class Upkeep(CommandEngine engine)
         ForgetCachedKeys,
         RemoveForeignKeys,
         SurveySlots,
+        MeasureSlots,
     }
 
     /// <summary>A client's request is executed.</summary>
@@ -148,6 +149,8 @@ internal sealed class Upkeep(CommandEngine engine)
                 return engine.ForeignKeys.RemoveSome(nowMs);
             case Job.SurveySlots when engine.Cluster?.Survey is { } survey:
                 return survey.LookAtSome();
+            case Job.MeasureSlots:
+                return engine.Slots.Memory.MeasureSome(nowMs);
             default:
                 return false;
         }

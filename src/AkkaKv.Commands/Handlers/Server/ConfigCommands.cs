@@ -77,6 +77,7 @@ internal static class ConfigCommands
         context.Engine.Statistics.Reset(OutsideCounters.Read(context.Engine));
         context.Engine.LazyFree.ResetStatistics();
         context.Engine.MemoryLimit.ResetStatistics();
+        context.Engine.Slots.Usage.Reset();
         context.Reply.Ok();
     }
 
