@@ -207,9 +207,9 @@ internal sealed class Gates
 
     /// <summary>
     /// Masters propagate writes. SHUTDOWN, REPLICAOF, DEBUG and their like in a stream come from somebody who is no master, or from one that is beside itself; REPLCONF is how the
-    /// stream asks for confirmations.
+    /// stream asks for confirmations. Redis and Valkey also tell their replicas of slot migrations, which is ignored.
     /// </summary>
-    private static bool IsAdministration(CommandRow row) => row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name != "replconf";
+    private static bool IsAdministration(CommandRow row) => row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
 
     /// <summary>
     /// What the client of a router gets from a master only: all but what is about its connection. Between a change of roles and the router's news of it, reads would be old and messages reach nobody.
