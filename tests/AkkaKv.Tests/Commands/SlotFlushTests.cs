@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Tests.Commands.Harness;
-using AkkaKv.Tests.Commands.Imports;
 using static AkkaKv.Tests.Commands.Imports.MovingSlot;
 
 namespace AkkaKv.Tests.Commands;

@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
