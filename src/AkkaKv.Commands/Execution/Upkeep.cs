@@ -38,6 +38,7 @@ internal sealed class Upkeep(CommandEngine engine)
         ForgetCachedKeys,
         RemoveForeignKeys,
         SurveySlots,
+        MeasureSlots,
     }
 
     /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
@@ -157,6 +158,8 @@ internal sealed class Upkeep(CommandEngine engine)
                 return engine.ForeignKeys.RemoveSome(nowMs);
             case Job.SurveySlots when engine.Cluster?.Survey is { } survey:
                 return survey.LookAtSome();
+            case Job.MeasureSlots:
+                return engine.Slots.Memory.MeasureSome(nowMs);
             default:
                 return false;
         }
