@@ -21,6 +21,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
 {
     private readonly NodeSettings _settings = context.Settings;
     private ActorSystem? _system;
+    private IActorRef? _gateway;
     private volatile ClusterActors? _cluster;
     private IActorRef _sentinel = ActorRefs.Nobody;
     private Fence? _fence;
@@ -96,7 +97,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
             if (answer is Status.Failure failure)
                 failed(failure.Cause);
             else
-                loaded();
+                Requests.Send<object>(_gateway!, DataLoaded.Instance, _ => loaded());
         });
     }
 
@@ -156,7 +157,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         Keyspace = Local.ActorOf(
             KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
-        var gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, desk), "gateway");
+        var gateway = _gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, desk), "gateway");
         Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
     }
 

@@ -30,6 +30,7 @@ public sealed class GatewayActor : HandlerActor
         var clients = new ClientContext(keyspace.AsMailbox(), Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers);
         _ports = new ClientPorts(settings, inForce, tls, machine.Network, clients, Context.GetActorLog().AsLog());
         Receive<Listen>(_ => OnListen());
+        Receive<DataLoaded>(_ => OnDataLoaded());
         Receive<SocketAccepted>(accepted => _ports.Admit(accepted.Socket));
         Receive<SocketClosed>(closed => _ports.Forget(closed.Connection));
     }
@@ -43,6 +44,12 @@ public sealed class GatewayActor : HandlerActor
 
     /// <inheritdoc/>
     protected override void PostStop() => _ports.Close();
+
+    private void OnDataLoaded()
+    {
+        _ports.AnnounceReady();
+        Sender.Tell(DataLoaded.Instance);
+    }
 
     private void OnListen()
     {

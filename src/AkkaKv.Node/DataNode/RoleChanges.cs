@@ -20,8 +20,8 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     /// <inheritdoc cref="RoleAgreement.Promoted"/>
     public void Promoted(string host, int port) => _agreement.Promoted(host, port);
 
-    /// <summary>Clients are answered LOADING while the data are loaded, and while the master is not known.</summary>
-    public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending ? new LoadingFacts(_createdAtMs, 0, 0) : null);
+    /// <summary>Clients are answered LOADING while the data are loaded, after that has failed, and while the master is not known.</summary>
+    public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingFacts(_createdAtMs, 0, 0) : null);
 
     /// <summary>The load at the start has ended.</summary>
     public void OnLoaded()

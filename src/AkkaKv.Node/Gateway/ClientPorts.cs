@@ -38,11 +38,16 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         }
         _tcp?.Start();
         _unix?.Start();
+        return new Listening(_tcp?.EndPoints[0]);
+    }
+
+    /// <summary>Logs the line that scripts and containers wait for. The ports are open before that, and answer LOADING.</summary>
+    public void AnnounceReady()
+    {
         foreach (var endPoint in _tcp?.EndPoints ?? [])
             log.Info("Ready to accept connections on {0}", endPoint);
         if (settings.UnixSocket is { } open)
             log.Info("Ready to accept connections on {0}", open.Path);
-        return new Listening(_tcp?.EndPoints[0]);
     }
 
     /// <summary>Serves a new client, or tells it why not.</summary>

@@ -9,6 +9,13 @@ public sealed record Listen
     public static Listen Instance { get; } = new();
 }
 
+/// <summary>Tells the gateway that the node has loaded its data; answered with itself.</summary>
+public sealed record DataLoaded
+{
+    /// <summary>The message.</summary>
+    public static DataLoaded Instance { get; } = new();
+}
+
 /// <summary>The port is open.</summary>
 /// <param name="EndPoint">The real address, also where port 0 was asked for; null: there is only a Unix socket.</param>
 public sealed record Listening(IPEndPoint? EndPoint);

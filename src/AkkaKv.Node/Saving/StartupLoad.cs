@@ -39,6 +39,9 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     /// <summary>The state of loading; null when nothing is being loaded.</summary>
     public LoadingFacts? Facts => _load?.Facts;
 
+    /// <summary>Whether the data cannot be loaded, so that the node is about to end.</summary>
+    public bool HasFailed => _failure is not null;
+
     /// <summary>Begins, or ends at once if there is no file.</summary>
     /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the history of the file.</param>
     public void Begin(bool dropExpired)
