@@ -87,7 +87,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
         }
 
         var piece = _dump.WritePiece();
-        if (_writer.Add(piece, _dump.IsComplete) || _dump.IsComplete)
+        if (_writer.Add(piece, _dump.IsComplete, _dump.NeedsNewestVersion) || _dump.IsComplete)
             GoOn();
     }
 

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Files;
@@ -31,7 +33,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     public void Begin()
     {
         DurableFiles.CreateDirectory(disk, Path.GetDirectoryName(FilePath)!);
-        _temporary = disk.Open(TemporaryPath, FileMode.Create, FileAccess.Write);
+        _temporary = disk.Open(TemporaryPath, FileMode.Create, FileAccess.ReadWrite);
         _length = 0;
         _unsynced = 0;
     }
@@ -47,6 +49,26 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
             return;
         _temporary.Sync();
         _unsynced = 0;
+    }
+
+    /// <summary>
+    /// The new file is whole, and holds values that need <see cref="RdbWriter.NewestFormatVersion"/>: puts that into its header, so that older servers refuse it before they load anything.
+    /// </summary>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public void RaiseVersion()
+    {
+        Span<byte> stored = stackalloc byte[sizeof(ulong)];
+        var end = _length - stored.Length;
+        if (_temporary!.Read(stored, end) != stored.Length)
+            throw new IOException($"{TemporaryPath} is shorter than what was written to it");
+        _temporary.Write(RdbWriter.NewestHeader, 0);
+
+        // Zero stands for no checksum.
+        var checksum = BinaryPrimitives.ReadUInt64LittleEndian(stored);
+        if (checksum == 0)
+            return;
+        BinaryPrimitives.WriteUInt64LittleEndian(stored, Crc64.ReplaceBeginning(checksum, end, RdbWriter.UsualHeader, RdbWriter.NewestHeader));
+        _temporary.Write(stored, end);
     }
 
     /// <summary>The new file is whole: when this returns, it is the node's file, and survives a loss of power.</summary>
@@ -77,6 +99,8 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
             piece.Clear();
         }
 
+        if (dump.NeedsNewestVersion)
+            RaiseVersion();
         Commit();
     }
 

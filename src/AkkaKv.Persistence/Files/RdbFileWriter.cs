@@ -22,6 +22,7 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     private bool _isStalled;
     private bool _isLast;
     private bool _isCancelled;
+    private bool _needsNewestVersion;
 
     /// <summary>Starts writing.</summary>
     public void Start()
@@ -31,13 +32,16 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     }
 
     /// <summary>Takes over the next piece. Returns false if the queue is full: the caller then waits until more is wanted.</summary>
-    public bool Add(OutputBuffer piece, bool isLast)
+    /// <param name="piece">The piece.</param>
+    /// <param name="isLast">Whether it ends the file.</param>
+    /// <param name="needsNewestVersion">See <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>
+    public bool Add(OutputBuffer piece, bool isLast, bool needsNewestVersion = false)
     {
         lock (_gate)
         {
             _pieces.Enqueue(piece);
             _waitingBytes += piece.Length;
-            _isLast = isLast;
+            (_isLast, _needsNewestVersion) = (isLast, needsNewestVersion);
             _isStalled = _waitingBytes >= WaitingBytesMax && !isLast;
             _worker?.Wake();
             return !_isStalled;
@@ -124,6 +128,8 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         {
             if (!_isCancelled)
             {
+                if (_needsNewestVersion)
+                    file.RaiseVersion();
                 file.Commit();
                 return null;
             }

@@ -31,6 +31,12 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>Keys written so far.</summary>
     public long KeyCount => _dump?.KeyCount ?? 0;
 
+    /// <inheritdoc cref="StoreDump.NewerKeys"/>
+    public IReadOnlyList<NewerKey> NewerKeys => _dump?.NewerKeys ?? [];
+
+    /// <summary>Whether what was written needs <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
+    public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(ValueFeature.StreamState);
+
     /// <summary>Keys of the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;
 

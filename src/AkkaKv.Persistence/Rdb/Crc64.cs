@@ -24,7 +24,36 @@ public static class Crc64
         return AppendByTable(crc, data);
     }
 
-    /// <summary>The same on processors that multiply polynomials no faster.</summary>
+    /// <summary>The checksum of <paramref name="length"/> bytes after their beginning was replaced by as many others. The checksum is linear, so the rest need not be read again.</summary>
+    public static ulong ReplaceBeginning(ulong crc, long length, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
+    {
+        var difference = Append(0, before) ^ Append(0, after);
+
+        // Each byte that follows multiplies the difference by x to the power of 8.
+        var factor = 1UL << (63 - 8);
+        for (var following = length - before.Length; following > 0; following >>= 1, factor = Multiply(factor, factor))
+        {
+            if ((following & 1) != 0)
+                difference = Multiply(difference, factor);
+        }
+
+        return crc ^ difference;
+    }
+
+    private static ulong Multiply(ulong first, ulong second)
+    {
+        var product = 0UL;
+        for (var bit = 1UL << 63; bit != 0; bit >>= 1)
+        {
+            if ((first & bit) != 0)
+                product ^= second;
+            second = (second & 1) != 0 ? (second >> 1) ^ ReflectedPolynomial : second >> 1;
+        }
+
+        return product;
+    }
+
+    /// <summary><see cref="Append"/> on processors that multiply polynomials no faster.</summary>
     internal static ulong AppendByTable(ulong crc, ReadOnlySpan<byte> data)
     {
         ReadOnlySpan<ulong> tables = Tables;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -11,9 +12,6 @@ namespace AkkaKv.Persistence.Rdb;
 public static class DumpPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);
-
-    /// <summary>Redis 8.8.</summary>
-    private const int NewestVersion = 14;
 
     /// <summary>Valkey 9 counts from here on, and nothing else says who has written a payload.</summary>
     private const int ValkeyVersion = 80;
@@ -26,18 +24,48 @@ public static class DumpPayload
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress);
-        output.Byte(ValueWriter.TypeOf(entry));
+        var type = ValueWriter.TypeOf(entry);
+        output.Byte(type);
         WriterOf(output, limits).Write(entry);
-        Finish(output, buffer);
+        Finish(output, buffer, VersionOf(type));
         return buffer.WrittenMemory;
     }
+
+    /// <summary>Writes a hash whose fields expire as only Valkey 9 and we read it.</summary>
+    public static ReadOnlyMemory<byte> CreateHashForValkey(Entry entry)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        var output = new RdbOutput(buffer, checksum: true, compress: true);
+        output.Byte(ExpiringHashForms.ValkeyType);
+        ExpiringHashForms.WriteForValkey(entry, new ValueWriter(output));
+        Finish(output, buffer, ValkeyVersion);
+        return buffer.WrittenMemory;
+    }
+
+    /// <summary>Writes a hash without the expiries of its fields, as every server reads it.</summary>
+    public static ReadOnlyMemory<byte> CreateHashWithoutExpiries(Entry entry)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        var output = new RdbOutput(buffer, checksum: true, compress: true);
+        output.Byte(RdbValueType.Hash);
+        ExpiringHashForms.WriteWithoutExpiries(entry, new ValueWriter(output));
+        Finish(output, buffer, RdbWriter.FormatVersion);
+        return buffer.WrittenMemory;
+    }
+
+    /// <summary>Whether Redis 7.0 refuses an intact payload by its version.</summary>
+    public static bool IsNewerThanRedis70(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) > RdbWriter.FormatVersion;
+
+    /// <summary>The format version of a payload with this value type.</summary>
+    internal static byte VersionOf(byte type) => (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
     /// <summary>Writes what follows the value.</summary>
     /// <param name="output">Has written the type and the value.</param>
     /// <param name="buffer">Where they are.</param>
-    internal static void Finish(RdbOutput output, IBufferWriter<byte> buffer)
+    /// <param name="version">The format version.</param>
+    internal static void Finish(RdbOutput output, IBufferWriter<byte> buffer, byte version)
     {
-        output.Bytes([RdbWriter.FormatVersion, 0]);
+        output.Bytes([version, 0]);
         var checksum = output.Checksum;
         BinaryPrimitives.WriteUInt64LittleEndian(buffer.GetSpan(sizeof(ulong)), checksum);
         buffer.Advance(sizeof(ulong));
@@ -60,7 +88,7 @@ public static class DumpPayload
         if (payload.Length < FooterSize)
             return false;
         var footer = payload[^FooterSize..];
-        return BinaryPrimitives.ReadUInt16LittleEndian(footer) is <= NewestVersion or ValkeyVersion
+        return BinaryPrimitives.ReadUInt16LittleEndian(footer) is <= RdbWriter.NewestFormatVersion or ValkeyVersion
             && (!verifyChecksum || BinaryPrimitives.ReadUInt64LittleEndian(footer[sizeof(ushort)..]) == Crc64.Append(0, payload[..^sizeof(ulong)]));
     }
 

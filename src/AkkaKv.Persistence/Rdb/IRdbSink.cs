@@ -46,7 +46,11 @@ public readonly record struct RdbKeyFacts(long ExpireAtMs, long IdleSeconds, int
 /// <summary>
 /// Thrown by a sink that cannot take a record, for example because the server has fewer databases, and by what decodes a record that is damaged.
 /// </summary>
-public class RdbRefusedException(string problem) : Exception(problem);
+public class RdbRefusedException(string problem) : Exception(problem)
+{
+    /// <inheritdoc cref="RdbFormatException.IsUnsupported"/>
+    public bool IsUnsupported { get; init; }
+}
 
 /// <summary>The bytes hold something that this version does not know: the file's version says who does.</summary>
 public sealed class RdbUnknownException(string problem) : RdbRefusedException(problem);

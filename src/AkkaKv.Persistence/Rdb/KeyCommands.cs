@@ -182,7 +182,8 @@ public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
 
     private void Restore(ReadOnlySpan<byte> key, long expireAtMs)
     {
-        DumpPayload.Finish(_rdb!, _payload);
+        _rdb!.Flush();
+        DumpPayload.Finish(_rdb, _payload, DumpPayload.VersionOf(_payload.WrittenSpan[0]));
         Begin(6);
         RequestWriter.WriteArgument(output, "RESTORE"u8);
         RequestWriter.WriteArgument(output, key);

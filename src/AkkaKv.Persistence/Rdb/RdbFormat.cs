@@ -8,4 +8,7 @@ public sealed record RdbFormat(bool Compress, bool Checksum, IKeyUse? Use = null
 {
     /// <summary>For a replica: the bytes go once over the network.</summary>
     public static RdbFormat Stream { get; } = new(Compress: false, Checksum: true);
+
+    /// <summary>It is written in Valkey 9's format, which Redis does not read.</summary>
+    public bool IsForValkey { get; init; }
 }

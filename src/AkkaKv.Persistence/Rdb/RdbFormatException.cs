@@ -9,4 +9,7 @@ public sealed class RdbFormatException(string problem, long offset)
 
     /// <summary>What is wrong, without the offset.</summary>
     public string Problem { get; } = problem;
+
+    /// <summary>The record is a value of a type that does not exist here, as opposed to one that is damaged.</summary>
+    public bool IsUnsupported { get; init; }
 }

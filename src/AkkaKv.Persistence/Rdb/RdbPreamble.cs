@@ -28,9 +28,9 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>Whether commands follow it: the base of an append-only file.</summary>
     public bool IsAofBase { get; init; }
 
-    internal void WriteTo(RdbWriter writer, ulong hashSeed)
+    internal void WriteTo(RdbWriter writer, ulong hashSeed, bool isForValkey)
     {
-        writer.Header();
+        writer.Header(isForValkey);
         writer.Aux("redis-ver"u8, Encoding.ASCII.GetBytes(ServerVersion));
         writer.Aux("redis-bits"u8, 64);
         writer.Aux("ctime"u8, CreatedAtSeconds);

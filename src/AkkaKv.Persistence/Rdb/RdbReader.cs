@@ -149,11 +149,12 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         }
         catch (RdbUnknownException unknown)
         {
-            throw Damaged($"{unknown.Message}; the file has {_writer}'s format version {_version}");
+            // In a file of an older version an unknown type can only be damage.
+            throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}", Position) { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
         }
         catch (RdbRefusedException refusal)
         {
-            throw Damaged(refusal.Message);
+            throw new RdbFormatException(refusal.Message, Position) { IsUnsupported = refusal.IsUnsupported };
         }
 
         length = cursor.Position;

@@ -117,9 +117,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
-            throw new RdbRefusedException($"a value of the module type \"{name}\", which cannot be loaded");
+            throw new RdbRefusedException($"a value of the module type \"{name}\", which cannot be loaded") { IsUnsupported = true };
         if (version > type.Version)
-            throw new RdbRefusedException($"a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}");
+            throw new RdbRefusedException($"a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
         _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
         IsInside = true;
         return true;

@@ -18,6 +18,9 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>The format version in the header, "REDIS0010": what Redis 7.0 writes and everything since reads.</summary>
     public const int FormatVersion = 10;
 
+    /// <summary>Redis 8.8's format version, for files and payloads with <see cref="ValueFeature.StreamState"/>.</summary>
+    public const int NewestFormatVersion = 14;
+
     private readonly IBufferWriter<byte> _owner = output;
     private readonly RdbOutput _output = new(output, checksum, compress);
     private long _trailer;
@@ -28,8 +31,14 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>Where values are written.</summary>
     internal RdbOutput Output => _output;
 
-    /// <summary>The magic and the format version.</summary>
-    public void Header() => _output.Bytes("REDIS0010"u8);
+    /// <summary>What <see cref="Header"/> writes for Redis.</summary>
+    internal static ReadOnlySpan<byte> UsualHeader => "REDIS0010"u8;
+
+    /// <summary>The header with <see cref="NewestFormatVersion"/>.</summary>
+    internal static ReadOnlySpan<byte> NewestHeader => "REDIS0014"u8;
+
+    /// <summary>The magic and the format version: Redis's, or Valkey 9's.</summary>
+    public void Header(bool isForValkey = false) => _output.Bytes(isForValkey ? "VALKEY080"u8 : UsualHeader);
 
     /// <summary>A name and value about the file. Readers skip names that they do not know.</summary>
     public void Aux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

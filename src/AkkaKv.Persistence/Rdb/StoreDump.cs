@@ -18,8 +18,11 @@ public sealed class StoreDump
     private readonly ValueWriter _values;
     private readonly IKeyUse? _use;
     private readonly HashSet<int> _begun = [];
+    private readonly List<NewerKey> _newerKeys = [];
+    private readonly bool _isForValkey;
 
     private int _database = -1;
+    private bool _isInValkeyHash;
 
     /// <summary>Writes the preamble; the rest comes with <see cref="Continue"/>.</summary>
     /// <param name="snapshot">What to write; from now on only this dump continues it, and its owner disposes it.</param>
@@ -30,10 +33,10 @@ public sealed class StoreDump
     {
         _snapshot = snapshot;
         format ??= RdbFormat.Stream;
-        _use = format.Use;
+        (_use, _isForValkey) = (format.Use, format.IsForValkey);
         _writer = new RdbWriter(output, format.Checksum, format.Compress);
         _values = new ValueWriter(_writer.Output);
-        preamble.WriteTo(_writer, snapshot.HashSeed);
+        preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         _writer.Flush();
     }
 
@@ -42,6 +45,9 @@ public sealed class StoreDump
 
     /// <summary>Keys written so far.</summary>
     public long KeyCount { get; private set; }
+
+    /// <summary>For each <see cref="ValueFeature"/> written so far, the first key that has it.</summary>
+    public IReadOnlyList<NewerKey> NewerKeys => _newerKeys;
 
     /// <summary>Bytes of the RDB so far.</summary>
     public long Written => _writer.Written;
@@ -71,17 +77,35 @@ public sealed class StoreDump
         return IsFinished;
     }
 
+    /// <summary>Whether a value with this feature was written.</summary>
+    internal bool HasWritten(ValueFeature feature)
+    {
+        foreach (var key in _newerKeys)
+        {
+            if (key.Feature == feature)
+                return true;
+        }
+
+        return false;
+    }
+
     private void Write(int database, Entry entry)
     {
         BeginKey(database, ValueWriter.TypeOf(entry), entry);
-        _values.Write(entry);
+        if (_isInValkeyHash)
+            ExpiringHashForms.WriteForValkey(entry, _values);
+        else
+            _values.Write(entry);
     }
 
     private void WritePart(int database, in SnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
             BeginKey(database, ValueWriter.TypeOf(part), part.Key);
-        _values.Write(part);
+        if (_isInValkeyHash)
+            ExpiringHashForms.WriteForValkey(part, _values);
+        else
+            _values.Write(part);
     }
 
     private void BeginKey(int database, byte type, Entry key)
@@ -95,6 +119,12 @@ public sealed class StoreDump
                 _writer.ResizeDatabase(_snapshot.KeyCount(database), _snapshot.ExpiringCount(database));
         }
 
+        var feature = Dialects.FeatureOf(type);
+        if (feature != ValueFeature.None && !HasWritten(feature))
+            _newerKeys.Add(new NewerKey(key.Key.ToArray(), feature));
+        _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;
+        if (_isInValkeyHash)
+            type = ExpiringHashForms.ValkeyType;
         KeyCount++;
         _writer.Key(type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyFacts(key.ExpireAtMs, RdbKeyFacts.None, RdbKeyFacts.None));
     }

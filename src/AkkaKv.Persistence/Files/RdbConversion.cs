@@ -1,0 +1,104 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Persistence.Files;
+
+/// <summary>Reads an RDB file into memory and writes its data for a server of another dialect.</summary>
+/// <remarks>The result has no replication history: the other server must not continue ours with data in its own forms.</remarks>
+/// <param name="disk">The disk.</param>
+/// <param name="clock">Gives the time of the new file.</param>
+/// <param name="workers">Frees the memory.</param>
+/// <param name="databaseCount">How many databases the file may have.</param>
+public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, int databaseCount)
+{
+    private const int ChunkSize = 1024 * 1024;
+
+    /// <summary>Converts; returns why it cannot, or null. The target is written only if it does not exist and the dialect holds every key.</summary>
+    /// <param name="source">An RDB file.</param>
+    /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
+    /// <param name="dialect">The server that is to load it.</param>
+    /// <param name="appendFileName">For an append-only file, that server's <c>appendfilename</c>; null for an RDB file.</param>
+    public string? Convert(string source, string target, Dialect dialect, string? appendFileName)
+    {
+        try
+        {
+            target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(target));
+            if (disk.FileExists(target) || disk.DirectoryExists(target))
+                return $"{target} exists already";
+            using var store = new Store(databaseCount, hashSeed: 0);
+            var loader = new StoreLoader(store);
+            Load(source, loader);
+            if (loader.SkippedModules is [var module, ..])
+                return $"{source}: it holds data of the module {module}, which would be lost";
+            if (FindObstacle(store, dialect) is { } obstacle)
+                return obstacle;
+            var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, clock.UnixMs() / 1000, store.UsedMemory, Replication: null)
+            {
+                FunctionLibraries = loader.FunctionLibraries,
+                IsAofBase = appendFileName is not null,
+            };
+            using var snapshot = store.TryBeginSnapshot(inParts: true) ?? throw new InvalidOperationException("A store that nobody uses has room for a snapshot.");
+            var format = new RdbFormat(Compress: true, Checksum: true) { IsForValkey = dialect == Dialect.Valkey9 };
+            Write(new SnapshotDump(snapshot, preamble, format, clock, workers), target, appendFileName);
+            return null;
+        }
+        catch (RdbFormatException e)
+        {
+            return $"{source}: {e.Message}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
+
+    private static string? FindObstacle(Store store, Dialect dialect)
+    {
+        for (var index = 0; index < store.DatabaseCount; index++)
+        {
+            for (var entries = store[index].Contents.Entries; entries.MoveNext();)
+            {
+                var entry = new Entry(entries.Current);
+                var feature = Dialects.FeatureOf(entry);
+                if (!dialect.Holds(feature))
+                    return $"database {index}: {new NewerKey(entry.Key.ToArray(), feature).Reason}";
+            }
+        }
+
+        return null;
+    }
+
+    private void Load(string source, StoreLoader loader)
+    {
+        using var handle = disk.Open(source, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
+        var reader = new RdbReader(loader);
+        var chunk = new byte[ChunkSize];
+        for (long at = 0; handle.Read(chunk, at) is > 0 and var length; at += length)
+        {
+            if (reader.Feed(chunk.AsSpan(0, length)) < length)
+                throw new RdbFormatException("the file goes on behind the end of the data", reader.Position);
+        }
+
+        reader.Complete();
+    }
+
+    private void Write(SnapshotDump dump, string target, string? appendFileName)
+    {
+        var (parent, name) = (Path.GetDirectoryName(target)!, Path.GetFileName(target));
+        var directory = appendFileName is null ? null : new AofDirectory(disk, parent, name, appendFileName);
+        var file = directory?.NextBase(RewriteKind.BaseOnly) ?? new RdbFile(disk, parent, name, ".converting");
+        try
+        {
+            file.WriteAll(dump);
+        }
+        catch
+        {
+            file.Discard();
+            throw;
+        }
+
+        directory?.Continue().Dispose();
+    }
+}

@@ -1,0 +1,91 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>What the server that gets our data can hold, and in which forms it reads them.</summary>
+public enum Dialect
+{
+    /// <summary>Everything: this version, and Redis 8.8.</summary>
+    Current,
+
+    /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4 to 8.6, and older releases of ours.</summary>
+    Redis74,
+
+    /// <summary>Neither: Redis 7.0 and 7.2, and Valkey before 9.</summary>
+    Redis70,
+
+    /// <summary>As <see cref="Redis74"/>, with a form of its own for hashes whose fields expire.</summary>
+    Valkey9,
+}
+
+/// <summary>What a value can have that Redis 7.0 does not know.</summary>
+public enum ValueFeature
+{
+    /// <summary>Nothing.</summary>
+    None,
+
+    /// <summary>Hash fields that expire.</summary>
+    FieldExpiry,
+
+    /// <summary>A stream's record of idempotent producers, its settings for that, or entries released by XNACK.</summary>
+    StreamState,
+}
+
+/// <summary>A key that not every server can hold.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Feature">What its value has.</param>
+public sealed record NewerKey(byte[] Key, ValueFeature Feature)
+{
+    private const int ShownLengthMax = 128;
+
+    /// <summary>The key and the reason, in one line of ASCII.</summary>
+    public string Reason => Feature == ValueFeature.FieldExpiry
+        ? $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9"
+        : $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv";
+
+    /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
+    public static string Quote(ReadOnlySpan<byte> key)
+    {
+        var text = new StringBuilder("\"");
+        foreach (var next in key[..Math.Min(key.Length, ShownLengthMax)])
+        {
+            if (next is >= 0x20 and < 0x7f and not ((byte)'"' or (byte)'\\'))
+                text.Append((char)next);
+            else
+                text.Append(CultureInfo.InvariantCulture, $"\\x{next:x2}");
+        }
+
+        return text.Append(key.Length > ShownLengthMax ? "\"..." : "\"").ToString();
+    }
+}
+
+/// <summary>Which <see cref="Dialect"/> holds which <see cref="ValueFeature"/>.</summary>
+public static class Dialects
+{
+    /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
+    public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
+    {
+        ValueFeature.FieldExpiry => dialect != Dialect.Redis70,
+        ValueFeature.StreamState => dialect == Dialect.Current,
+        _ => true,
+    };
+
+    /// <summary>The feature of a value that has this type in an RDB or a payload.</summary>
+    public static ValueFeature FeatureOf(byte rdbType) => rdbType switch
+    {
+        >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => ValueFeature.FieldExpiry,
+        RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5 => ValueFeature.StreamState,
+        _ => ValueFeature.None,
+    };
+
+    /// <summary>Whether a server of this dialect reads a payload of this type.</summary>
+    public static bool Reads(this Dialect dialect, byte rdbType) => dialect == Dialect.Valkey9
+        ? rdbType <= ExpiringHashForms.ValkeyType
+        : dialect.Holds(FeatureOf(rdbType));
+
+    /// <summary>The feature of the value that an entry has now.</summary>
+    public static ValueFeature FeatureOf(Entry entry) => FeatureOf(ValueWriter.TypeOf(entry));
+}
