@@ -35,9 +35,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <param name="replica">Its number.</param>
     /// <param name="isAlone">It must be told the length of the whole snapshot before it gets any of it, and shares with nobody.</param>
     /// <param name="outbox">Where the effects go.</param>
-    public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox)
+    /// <param name="format">Only replicas with the same number share a snapshot.</param>
+    public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
     {
-        _waiting.Add(new Waiting(replica, isAlone, now));
+        _waiting.Add(new Waiting(replica, isAlone, format, now));
         BeginIfDue(now, outbox);
     }
 
@@ -71,7 +72,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>There can be no snapshot now: its replicas wait again, at the front.</summary>
     public void BeginFailed(long now)
     {
-        _waiting.InsertRange(0, _taking.Select(taking => new Waiting(taking.Replica, taking.IsAlone, taking.AskedAt)));
+        _waiting.InsertRange(0, _taking.Select(taking => new Waiting(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
         _taking.Clear();
         _isRunning = false;
         _notBefore = now + RetryMs;
@@ -131,20 +132,22 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         var isFull = Settings.ReplicasMax > 0 && _waiting.Count >= Settings.ReplicasMax;
         if (!isFull && now - _waiting[0].AskedAt < Settings.DelayMs)
             return;
-        List<Waiting> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone)];
+        List<Waiting> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
         _taking.AddRange(chosen.Select(waiting => new Taking(waiting, now)));
         _isRunning = true;
         outbox.Add(new FullSyncEffect.Begin([.. chosen.Select(waiting => waiting.Replica)]));
     }
 
-    private sealed record Waiting(long Replica, bool IsAlone, long AskedAt);
+    private sealed record Waiting(long Replica, bool IsAlone, int Format, long AskedAt);
 
     private sealed class Taking(Waiting waiting, long now)
     {
         public long Replica => waiting.Replica;
 
         public bool IsAlone => waiting.IsAlone;
+
+        public int Format => waiting.Format;
 
         public long AskedAt => waiting.AskedAt;
 

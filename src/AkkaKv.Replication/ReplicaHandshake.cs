@@ -21,6 +21,9 @@ public sealed class ReplicaHandshake
     /// <summary>The ability by which a replica of ours says to which cluster it belongs: this, and the cluster's id.</summary>
     internal const string Cluster = "cluster:";
 
+    /// <summary>The ability by which a replica of ours says that it understands XIDMPRECORD, XCFGSET and XNACK, and keeps what they store.</summary>
+    internal const string StreamState = "stream-state";
+
     private const string EpochAnswer = "OK quorum-epoch ";
 
     private const string NotAnInteger = "ERR value is not an integer or out of range";
@@ -36,6 +39,15 @@ public sealed class ReplicaHandshake
 
     /// <summary>It can learn a new replication id when it continues ("capa psync2").</summary>
     public bool UnderstandsPsync2 { get; private set; }
+
+    /// <summary>It keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
+    public bool UnderstandsStreamState { get; private set; }
+
+    /// <summary>It could take its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
+    public bool OffersRdbChannel { get; private set; }
+
+    /// <summary>The first number of "version", which Valkey sends since 8.0, and our replicas for the sake of Valkey masters; 0 when it did not say.</summary>
+    public int ValkeyMajorVersion { get; private set; }
 
     /// <summary>It gives its role away, and only to who has everything ("capa lossless-failover", AkkaKv's own).</summary>
     public bool GivesRoleOnlyWithEverything { get; private set; }
@@ -106,6 +118,8 @@ public sealed class ReplicaHandshake
             // Abilities that are not known are those of newer replicas; they are simply not made use of.
             UnderstandsEndMark |= Ascii.EqualsIgnoreCase(value, "eof"u8);
             UnderstandsPsync2 |= Ascii.EqualsIgnoreCase(value, "psync2"u8);
+            UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
+            OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             GivesRoleOnlyWithEverything |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);
             if (value.StartsWith("hash-seed-"u8))
                 HashSeedMark = Encoding.ASCII.GetString(value[HashSeed.Length..]);
@@ -114,6 +128,12 @@ public sealed class ReplicaHandshake
             if (value.StartsWith("cluster:"u8))
                 ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
             Member = QuorumStatement.TryRead(value) ?? Member;
+        }
+        else if (Ascii.EqualsIgnoreCase(option, "version"u8))
+        {
+            if (!TryInteger(value[..Math.Max(value.IndexOf((byte)'.'), 0)], 0, byte.MaxValue, out var major))
+                return "ERR Unrecognized version format";
+            ValkeyMajorVersion = major;
         }
         else if (Ascii.EqualsIgnoreCase(option, "rdb-only"u8))
         {

@@ -16,6 +16,15 @@ public abstract record ReplicaInput
     /// <summary>The decision on its PSYNC, with the id and offset of the master's history at that moment (for a full one: those of the snapshot).</summary>
     public sealed record Decided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
+    /// <summary>Its PSYNC is answered with this error, in the place of a decision.</summary>
+    public sealed record Refused(string Error) : ReplicaInput;
+
+    /// <summary>The stream goes on with a command that it does not understand.</summary>
+    public sealed record Obstructed : ReplicaInput
+    {
+        public static readonly Obstructed Instance = new();
+    }
+
     /// <summary>The snapshot can be sent.</summary>
     /// <param name="Length">Its length in bytes, if known.</param>
     /// <param name="EndMark">Forty characters that the snapshot surely does not contain, sent after it when the length is not known.</param>

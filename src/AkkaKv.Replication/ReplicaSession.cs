@@ -60,6 +60,13 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
             case ReplicaInput.Decided decided when !_hasStarted:
                 Start(now, decided, outbox);
                 break;
+            case ReplicaInput.Refused refused when !_hasStarted:
+                Send($"-{refused.Error}\r\n", outbox);
+                Close("its request was refused", true, outbox);
+                break;
+            case ReplicaInput.Obstructed:
+                Close("it would not understand the next command", true, outbox);
+                break;
             case ReplicaInput.SnapshotReady ready when _hasStarted && State == ReplicaState.WaitsForSnapshot:
                 SendSnapshot(now, ready, outbox);
                 break;

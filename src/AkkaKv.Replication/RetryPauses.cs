@@ -10,6 +10,7 @@ internal sealed class RetryPauses(long firstMs)
     private const long SteadyMs = 10_000;
 
     private const long LongestMs = 10_000;
+    private const long UnsupportedMs = 300_000;
     private const int DoublingsMax = 8;
 
     private const long EarlyFirstMs = 4;
@@ -47,6 +48,9 @@ internal sealed class RetryPauses(long firstMs)
     /// <summary>The pause after an attempt that came a moment too early: a new master must first make sure that it has everything.</summary>
     public long NextSoon(UpstreamSettings settings) =>
         _early < EarlyMax ? EarlyFirstMs << _early++ : Next(settings);
+
+    /// <summary>The pause after a snapshot with a type that does not exist here. Only an operator can change that.</summary>
+    public static long AfterUnsupported(UpstreamSettings settings) => UnsupportedMs + (long)(UnsupportedMs * settings.RetrySpread);
 
     /// <summary>The pause after a failure.</summary>
     public long Next(UpstreamSettings settings)

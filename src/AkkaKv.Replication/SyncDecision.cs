@@ -17,6 +17,9 @@ public enum FullSyncReason
 
     /// <summary>Its data are hashed by another seed: clients' cursors would mean something else there.</summary>
     OtherHashSeed,
+
+    /// <summary>The bytes it needs hold a command that it does not understand.</summary>
+    UnknownCommandInBacklog,
 }
 
 /// <summary>The answer to a PSYNC: continue after an offset, or everything anew.</summary>

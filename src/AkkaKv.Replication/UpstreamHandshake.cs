@@ -7,6 +7,11 @@ namespace AkkaKv.Replication;
 /// <summary>The requests of a replica to its master, and the order in which their answers come.</summary>
 internal sealed class UpstreamHandshake(UpstreamSettings settings)
 {
+    /// <summary>
+    /// The Valkey whose RDB we read (format 80). Without it Valkey writes format 11, and gives the snapshot up at the first hash field that expires. Other masters answer with an error.
+    /// </summary>
+    private const string ValkeyVersion = "9.0.0";
+
     private readonly Queue<string> _awaited = new();
 
     public static ReadOnlyMemory<byte> Ping { get; } = StreamCommands.Ping.ToArray();
@@ -34,12 +39,13 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         Add(output, "REPLCONF", "listening-port", $"{settings.ListeningPort}");
         if (settings.AnnouncedAddress.Length > 0)
             Add(output, "REPLCONF", "ip-address", settings.AnnouncedAddress);
+        Add(output, "REPLCONF", "version", ValkeyVersion);
         string[] handover = settings.Takeover == TakeoverRequest.WithEverything ? ["capa", ReplicaHandshake.LosslessFailover] : [];
         string[] hashes = settings.HashSeedMark.Length > 0 ? ["capa", ReplicaHandshake.HashSeed + settings.HashSeedMark] : [];
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
-        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
+        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReplicaHandshake.StreamState, .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
         return output.WrittenMemory;
     }
 

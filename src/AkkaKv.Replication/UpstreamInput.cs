@@ -45,7 +45,15 @@ public abstract record UpstreamInput
     }
 
     /// <summary>The snapshot cannot be loaded; this node's data are what they were.</summary>
-    public sealed record LoadFailed(string Reason) : UpstreamInput;
+    /// <param name="Reason">What is wrong.</param>
+    /// <param name="IsUnsupported">It holds a type that does not exist here, so the next one will fail as well.</param>
+    public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
+
+    /// <summary>REPLICAOF has named the same master again: the long pause after a snapshot with an unsupported type ends. Nothing else changes.</summary>
+    public sealed record EndBackOff : UpstreamInput
+    {
+        public static readonly EndBackOff Instance = new();
+    }
 
     /// <summary>The stream is applied up to this offset.</summary>
     public sealed record Applied(long Offset) : UpstreamInput;

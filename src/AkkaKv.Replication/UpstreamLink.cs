@@ -26,6 +26,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
     private bool _failoverOutcomeUnknown;
+    private bool _hasMetUnsupported;
     private UpstreamInput.Position? _position;
     private SnapshotPayload? _payload;
     private long _attemptAt;
@@ -88,6 +89,9 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 outbox.Add(new UpstreamEffect.Announce("MASTER <-> REPLICA sync: Finished with success"));
                 Stream(now, outbox);
                 break;
+            case UpstreamInput.LoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
+                BackOff(now, failed.Reason, outbox);
+                break;
             case UpstreamInput.LoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 Fail(now, failed.Reason, outbox);
                 break;
@@ -107,6 +111,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 Wait(outbox);
                 break;
             case UpstreamInput.TryAgain when State == UpstreamState.Waiting:
+            case UpstreamInput.EndBackOff when State == UpstreamState.Waiting && _hasMetUnsupported:
                 _attemptAt = now;
                 Connect(now, outbox);
                 break;
@@ -307,6 +312,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         State = UpstreamState.Streaming;
         _ioAt = _streamsSince = now;
         _downSince = null;
+        _hasMetUnsupported = false;
         _pauses.BeginStream(Settings);
         outbox.Add(UpstreamEffect.LinkUp.Instance);
 
@@ -352,6 +358,22 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         Leave(reason, now, outbox);
         _attemptAt = now + (isEarly ? _pauses.NextSoon(Settings) : _pauses.Next(Settings));
+        Wait(outbox);
+    }
+
+    /// <summary>Each attempt costs the master a snapshot, so the next one comes only after minutes.</summary>
+    private void BackOff(long now, string reason, List<UpstreamEffect> outbox)
+    {
+        if (!_hasMetUnsupported)
+        {
+            outbox.Add(new UpstreamEffect.Announce(
+                $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. Delete such keys on the master, then repeat REPLICAOF to try at once",
+                IsWarning: true));
+        }
+
+        _hasMetUnsupported = true;
+        Leave("The link to the master is closed: its snapshot holds an unsupported type", now, outbox);
+        _attemptAt = now + RetryPauses.AfterUnsupported(Settings);
         Wait(outbox);
     }
 

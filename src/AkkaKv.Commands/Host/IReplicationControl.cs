@@ -61,6 +61,11 @@ public interface IReplicationControl
     /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
     string? ReplicaOf(ClientSession by, string host, int port) => ReplicaOf(host, port);
 
+    /// <summary>REPLICAOF has named the present master: a replica that could not load its data tries again at once.</summary>
+    void EndBackOff()
+    {
+    }
+
     /// <summary>The error for REPLICAOF or FAILOVER from a sentinel of another cluster; null: the session may give orders.</summary>
     string? RefusesOrder(ClientSession by) => null;
 

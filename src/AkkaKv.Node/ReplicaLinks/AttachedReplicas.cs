@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Node.Durability;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
@@ -38,7 +39,14 @@ internal sealed class AttachedReplicas
     {
         (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
         FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
+        Refusals = new DialectRefusals(context, history);
     }
+
+    /// <summary>Says how this node connects to other servers; null: without TLS.</summary>
+    public MasterAccess? Access { get; init; }
+
+    /// <summary>The replicas that cannot hold some key.</summary>
+    public DialectRefusals Refusals { get; }
 
     /// <summary>The rules for the links of replicas, those that are attached already included.</summary>
     public ReplicaSettings Settings
@@ -96,7 +104,9 @@ internal sealed class AttachedReplicas
             return;
         }
 
-        if (_quorum?.Refuses(handshake, handshake.Decide(_history.Decide(asked, offset), SeedMark)) is { } refusal && !isTakeover)
+        var name = Name(session);
+        var dialect = ReplicaDialect.Of(handshake);
+        if (Refusal(name, handshake, dialect, asked, offset) is { } refusal && !isTakeover)
         {
             session.Reply.Error(refusal);
             return;
@@ -108,23 +118,55 @@ internal sealed class AttachedReplicas
         if (_quorum is not { IsOn: true })
             _history.StartBacklog(_context.NewId());
 
-        // Once more: the stream may have begun only now, or have got a mark.
-        var decision = handshake.Decide(_history.Decide(asked, offset), SeedMark);
-        _history.Tell();
         session.Kind = SessionKind.Replica;
-        Count(decision, asked);
-        Log(Name(session), decision);
         var feed = new ReplicaFeed(
-            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic);
+            session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic)
+        {
+            Name = name,
+            Dialect = dialect ?? ReplicaDialect.Guess(handshake),
+        };
         var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
         _replicas.Add(session.Id, replica);
         _quorum?.Attached(session.Id, handshake);
         Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
-        if (decision.IsContinue)
-            BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+        if (dialect is null)
+            AskForDialect(feed, asked, offset, isTakeover);
         else
-            FullSyncs.Ask(feed);
+            Serve(replica, asked, offset);
+    }
+
+    /// <summary>Goes on with the PSYNC of a Redis that was asked what it understands.</summary>
+    /// <param name="feed">The replica.</param>
+    /// <param name="dialect">The answer; null: there was none.</param>
+    /// <param name="request">What it has asked for.</param>
+    public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, WaitingSync request)
+    {
+        if (Find(feed.Number) is not { } replica)
+            return;
+        if (!_history.Buffer.IsActive)
+        {
+            feed.Connection.Close();
+            return;
+        }
+
+        feed.Dialect = dialect ?? feed.Dialect;
+        if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
+        {
+            replica.Actor.Post(new ReplicaMessage.Refuse(refusal));
+            return;
+        }
+
+        if (dialect is null)
+        {
+            _context.Log.Warning(
+                "Replica {0} cannot be asked on its own port what it understands, and is taken for Redis {1}. If it is older, it silently loses {2}",
+                feed.Name,
+                feed.Dialect == Dialect.Current ? "8.8" : "7.4",
+                feed.Dialect == Dialect.Current ? "the idempotency state of streams and the effects of XNACK" : "the expiries of hash fields");
+        }
+
+        Serve(replica, request.Asked, request.Offset);
     }
 
     /// <summary>Gives the replica its place in the stream, after <paramref name="offset"/>, and lets its actor begin.</summary>
@@ -197,6 +239,48 @@ internal sealed class AttachedReplicas
         }
     }
 
+    /// <summary>The error for a PSYNC, or null. Without a dialect only the quorum is asked.</summary>
+    private string? Refusal(string name, ReplicaHandshake handshake, Dialect? dialect, ReplicationId asked, long offset)
+    {
+        var decision = Decide(name, handshake, dialect ?? Dialect.Current, asked, offset);
+
+        // The quorum hears of every member's position, also of one that is refused for its dialect.
+        return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? Dialect.Current, decision);
+    }
+
+    private SyncDecision Decide(string name, ReplicaHandshake handshake, Dialect dialect, ReplicationId asked, long offset) =>
+        Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedMark));
+
+    private void AskForDialect(ReplicaFeed feed, ReplicationId asked, long offset, bool isTakeover)
+    {
+        var (handshake, request) = (feed.Session.Handshake, new WaitingSync(asked, offset, isTakeover));
+        var host = SourceAddress(feed.Connection);
+
+        // A replica that announces another host has announced a port of that host.
+        if (feed.Connection.IsUnix || Address(handshake, feed.Connection) != host)
+        {
+            BeginInDialect(feed, dialect: null, request);
+            return;
+        }
+
+        ReplicaDialect.Ask(
+            _context.Machine, host, handshake.ListeningPort, Access?.OutgoingTls, dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
+    }
+
+    private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
+    {
+        // Once more: the stream may have begun only now, or have got a mark.
+        var feed = replica.Feed;
+        var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
+        _history.Tell();
+        Count(decision, asked);
+        Log(feed.Name, decision);
+        if (decision.IsContinue)
+            BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+        else
+            FullSyncs.Ask(feed);
+    }
+
     private void Count(SyncDecision decision, ReplicationId asked)
     {
         if (decision.IsContinue)
@@ -227,10 +311,10 @@ internal sealed class AttachedReplicas
     /// <summary>The name of the actor that serves a replica. The zone of a link-local IPv6 address begins with a sign that names may not contain.</summary>
     internal static string ActorName(IPEndPoint replica, long number) => $"replica-{replica.Address}:{replica.Port}-{number}".Replace('%', '-');
 
-    private static string Address(ReplicaHandshake handshake, IReplicaConnection connection)
+    private static string Address(ReplicaHandshake handshake, IReplicaConnection connection) => handshake.IpAddress.Length > 0 ? handshake.IpAddress : SourceAddress(connection);
+
+    private static string SourceAddress(IReplicaConnection connection)
     {
-        if (handshake.IpAddress.Length > 0)
-            return handshake.IpAddress;
         if (connection.IsUnix)
             return IReplicaConnection.UnixName;
         var address = connection.RemoteEndPoint.Address;

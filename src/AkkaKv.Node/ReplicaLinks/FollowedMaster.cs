@@ -112,6 +112,13 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.TryAgain(_generation));
     }
 
+    /// <inheritdoc cref="UpstreamInput.EndBackOff"/>
+    public void EndBackOff()
+    {
+        if (!IsLinkUp)
+            _upstream.Post(new UpstreamMessage.EndBackOff(_generation));
+    }
+
     /// <summary>Follows nobody from now on.</summary>
     public void Leave()
     {

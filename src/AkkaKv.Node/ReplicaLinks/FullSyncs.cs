@@ -34,7 +34,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     public void Ask(ReplicaFeed feed)
     {
         var handshake = feed.Session.Handshake;
-        _queue.Ask(Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox);
+        _queue.Ask(Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox, format: feed.Dialect == Dialect.Valkey9 ? 1 : 0);
         Perform();
     }
 
@@ -116,6 +116,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
 
         // Who wants a part of it is alone.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
+        var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })
             snapshot.Abandon();
         engine.Propagation.ForgetSelectedDatabase();
@@ -128,13 +129,16 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
             QuorumMembers = replicas.QuorumMembers,
         };
-        _snapshot = new SnapshotDump(snapshot, preamble, RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000) }, context.Machine.Clock, context.Machine.Workers);
+        var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
+        _snapshot = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
         var decided = new ReplicaInput.Decided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)
         {
-            if (replicas.Find(number) is { } replica)
-                replicas.BeginFeed(replica, decided, history.Offset);
+            if (replicas.Find(number) is not { } replica)
+                continue;
+            replicas.Refusals.SnapshotBegins(replica.Feed);
+            replicas.BeginFeed(replica, decided, history.Offset);
         }
     }
 
@@ -142,11 +146,15 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     {
         var snapshot = _snapshot!;
         var piece = snapshot.WritePiece();
-        for (var index = 0; index < numbers.Count; index++)
+        var readers = snapshot.NewerKeys.Count == 0 ? numbers : [.. numbers.Where(number => !DropIfUnable(number, snapshot))];
+        for (var index = 0; index < readers.Count; index++)
         {
-            var isLastReader = index == numbers.Count - 1;
-            replicas.Find(numbers[index])?.Actor.Post(new ReplicaMessage.Piece(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
+            var isLastReader = index == readers.Count - 1;
+            replicas.Find(readers[index])?.Actor.Post(new ReplicaMessage.Piece(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
         }
+
+        if (readers.Count == 0)
+            piece.Clear();
 
         if (snapshot.IsComplete)
         {
@@ -156,6 +164,16 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
 
         _queue.Written(Now, snapshot.IsComplete, _outbox);
         Perform();
+    }
+
+    /// <summary>Disconnects a replica that cannot hold a key of the snapshot, before it gets that key. The snapshot goes on without it when its connection has ended.</summary>
+    private bool DropIfUnable(long number, SnapshotDump snapshot)
+    {
+        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)
+            return false;
+        replicas.Refusals.Disconnected(feed, obstacle, streamEnd: null);
+        feed.Connection.Close();
+        return true;
     }
 
     private static OutputBuffer Copy(OutputBuffer piece)

@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -21,6 +22,12 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 
     /// <summary>The replica's place in the stream, once it has one; the actor was told of it with <see cref="ReplicaMessage.Begin"/>. Belongs to the keyspace.</summary>
     public ReplicationCursor? Cursor { get; set; }
+
+    /// <summary>The address and port under which the replica is known.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>What the replica understands. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
+    public Dialect Dialect { get; set; }
 
     /// <summary>Forty random characters that end the snapshot.</summary>
     public string EndMark { get; } = endMark;
@@ -47,6 +54,12 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// <summary>The actor is about to look.</summary>
     public void Look() => Volatile.Write(ref _isAwake, 0);
 }
+
+/// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
+/// <param name="Asked">The history that the replica has; none for nothing.</param>
+/// <param name="Offset">How much of it the replica has.</param>
+/// <param name="IsTakeover">The replica has handed its role to this node, and would take it back after an error.</param>
+internal sealed record WaitingSync(ReplicationId Asked, long Offset, bool IsTakeover);
 
 /// <summary>A replica and the actor that feeds it.</summary>
 internal sealed record AttachedReplica(ReplicaFeed Feed, IReplicaMailbox Actor);

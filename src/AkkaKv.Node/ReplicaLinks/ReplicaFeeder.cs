@@ -1,3 +1,4 @@
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -25,12 +26,14 @@ internal sealed class ReplicaFeeder
     private readonly OutputBuffer _output = new();
     private readonly List<ArraySegment<byte>> _segments = [];
     private ReplicationCursor? _cursor;
+    private StreamScreen? _screen;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
     private bool _sendsSnapshot;
     private bool _awaitsPiece;
     private bool _hasLastPiece;
     private bool _streams;
+    private bool _isRefused;
     private long _snapshotBytes;
     private long _takenBefore;
 
@@ -73,6 +76,10 @@ internal sealed class ReplicaFeeder
             case ReplicaMessage.Begin begin:
                 OnBegin(begin);
                 break;
+            case ReplicaMessage.Refuse refuse:
+                _isRefused = true;
+                Step(new ReplicaInput.Refused(refuse.Error));
+                break;
             case ReplicaMessage.Piece piece:
                 OnPiece(piece);
                 break;
@@ -95,6 +102,7 @@ internal sealed class ReplicaFeeder
     private void OnBegin(ReplicaMessage.Begin begin)
     {
         _cursor = begin.Cursor;
+        _screen = _feed.Dialect == Dialect.Current ? null : new StreamScreen(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
             BeginSnapshot();
@@ -257,7 +265,9 @@ internal sealed class ReplicaFeeder
 
     private void Close(ReplicaEffect.Close close)
     {
-        _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
+        // A refused replica comes back every second, and the keyspace has logged why.
+        if (!_isRefused)
+            _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
         _streams = false;
         if (close.AfterSending)
             _feed.Connection.CloseWhenSent();
@@ -280,9 +290,16 @@ internal sealed class ReplicaFeeder
             if (length == 0)
                 return;
             foreach (var segment in _segments)
-                _output.Write(segment);
-            cursor.Advance(length);
-            _feed.Send(_output);
+                _output.Write(segment.AsSpan(0, _screen?.Pass(segment) ?? segment.Count));
+            cursor.Advance((int)_output.Length);
+            if (!_output.IsEmpty)
+                _feed.Send(_output);
+            if (_screen?.Obstacle is { } obstacle)
+            {
+                _keyspace.Post(new ReplicaWork.Obstructed(_replicas, _feed, obstacle, cursor.Offset));
+                Step(ReplicaInput.Obstructed.Instance);
+                return;
+            }
         }
     }
 

@@ -13,6 +13,9 @@ internal abstract record ReplicaMessage
     /// <summary>What the replica gets, and its place in the stream: at once if it continues, otherwise when its snapshot begins.</summary>
     internal sealed record Begin(ReplicaInput.Decided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
+    /// <summary>The replica gets this error instead.</summary>
+    internal sealed record Refuse(string Error) : ReplicaMessage;
+
     /// <summary>There is more in the stream.</summary>
     internal sealed record Wake : ReplicaMessage
     {

@@ -1,5 +1,6 @@
 using AkkaKv.Node.DataNode;
 using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
@@ -21,6 +22,18 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
     internal sealed class NextPiece(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Ready(feed);
+    }
+
+    /// <summary>A Redis was asked what it understands.</summary>
+    internal sealed class DialectFound(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, WaitingSync request) : ReplicaWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
+    }
+
+    /// <summary>The replica's stream has ended at this offset, before a command that it would not understand.</summary>
+    internal sealed class Obstructed(AttachedReplicas replicas, ReplicaFeed feed, NewerKey obstacle, long offset) : ReplicaWork(replicas)
+    {
+        public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
     }
 
     /// <summary>An abandoned snapshot is not yet at its end.</summary>

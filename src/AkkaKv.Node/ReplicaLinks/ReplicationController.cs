@@ -53,7 +53,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
         _access = new MasterAccess(settings, inForce, tls, _guard, context.Machine.Random);
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
-        _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot);
+        _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot) { Access = _access };
         _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
         _right = new MasterRight(fence, Quorum, () => context.Engine, _replicas.DropAll);
         _role = new ReplicationRole(context, _history, _master, _replicas, _access, _right, listener);
@@ -278,6 +278,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _role.ReplicaOf(host, port);
         return null;
     }
+
+    /// <inheritdoc/>
+    public void EndBackOff() => _master.EndBackOff();
 
     /// <inheritdoc/>
     public void BeginSync(ClientSession session, in Arguments request) => _requests.Synchronize(session, request);

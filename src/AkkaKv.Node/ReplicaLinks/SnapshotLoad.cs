@@ -40,6 +40,9 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The texts of the master's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
+    /// <summary>After a problem: whether the snapshot holds a type that does not exist here.</summary>
+    public bool HasUnsupportedType { get; private set; }
+
     /// <summary>Loads more; returns what is wrong, or null.</summary>
     public string? Feed(ReadOnlySpan<byte> bytes)
     {
@@ -53,6 +56,7 @@ internal sealed class SnapshotLoad : IDisposable
         }
         catch (RdbFormatException error)
         {
+            HasUnsupportedType = error.IsUnsupported;
             return error.Message;
         }
     }

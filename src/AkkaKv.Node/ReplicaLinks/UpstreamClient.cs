@@ -60,6 +60,9 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
             case UpstreamMessage.TryAgain again when again.Generation == _generation:
                 Step(UpstreamInput.TryAgain.Instance);
                 break;
+            case UpstreamMessage.EndBackOff end when end.Generation == _generation:
+                Step(UpstreamInput.EndBackOff.Instance);
+                break;
             case UpstreamMessage.Unfollow:
                 Leave();
                 break;
@@ -327,7 +330,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     {
         if (problem is null)
             return false;
-        Step(new UpstreamInput.LoadFailed(problem));
+        Step(new UpstreamInput.LoadFailed(problem, _load is { HasUnsupportedType: true }));
         return true;
     }
 

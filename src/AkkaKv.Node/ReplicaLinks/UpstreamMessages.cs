@@ -23,6 +23,9 @@ internal abstract record UpstreamMessage
     /// <summary>What keeps the link from being made may have changed.</summary>
     internal sealed record TryAgain(int Generation) : UpstreamMessage;
 
+    /// <summary>REPLICAOF has named the same master again.</summary>
+    internal sealed record EndBackOff(int Generation) : UpstreamMessage;
+
     /// <summary>Follow nobody.</summary>
     internal sealed record Unfollow : UpstreamMessage
     {

@@ -21,6 +21,18 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
+    public void Only_replicas_of_one_format_share_a_snapshot()
+    {
+        var queue = new FullSyncQueue(new FullSyncSettings());
+        Ask(queue, 0, 1);
+        queue.Ask(0, 2, isAlone: false, _outbox, format: 1);
+        Ask(queue, 0, 3);
+        queue.Ask(0, 4, isAlone: false, _outbox, format: 1);
+        Assert.Equal(["begin 2 4"], Written(queue, 1, isLast: true));
+        Assert.Equal(["begin 3"], Written(queue, 2, isLast: true));
+    }
+
+    [Fact]
     public void A_piece_is_written_when_all_can_take_it()
     {
         var queue = Begun(2);

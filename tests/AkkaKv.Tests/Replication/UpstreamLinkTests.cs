@@ -16,11 +16,27 @@ public sealed class UpstreamLinkTests
         var link = Started(new UpstreamSettings("h", 6379, 6380, AnnouncedAddress: "10.0.0.5", User: "repl", Password: "secret"));
         Assert.Equal(["send PING"], Step(link, UpstreamInput.Connected.Instance));
         Assert.Equal(
-            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF capa eof capa psync2"],
+            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0", "send REPLCONF capa eof capa psync2 capa stream-state"],
             Receive(link, "-NOAUTH Authentication required.\r\n"));
-        Assert.Empty(Receive(link, "+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: ip-address\r\n"));
+        Assert.Empty(Receive(link, "+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: ip-address\r\n-ERR Unrecognized REPLCONF option: version\r\n"));
         Assert.Equal(
             ["say Partial resynchronization not possible (no cached master)", "send PSYNC ? -1"], Receive(link, "+OK\r\n"));
+    }
+
+    [Fact]
+    public void A_snapshot_with_an_unsupported_type_is_reported_once_and_not_asked_for_again_for_minutes()
+    {
+        var link = Transferring("$100\r\n");
+        var failed = new UpstreamInput.LoadFailed("an array", IsUnsupported: true);
+        Assert.Contains(Step(link, failed), line => line.Contains("(an array)", StringComparison.Ordinal));
+        Assert.Empty(Step(link, new UpstreamInput.Position(ReplicationId.None, 0)));
+        Assert.Empty(Step(link, UpstreamInput.Tick.Instance, now: 120_000));
+        Assert.Contains("connect", Step(link, UpstreamInput.EndBackOff.Instance, now: 120_001));
+        Step(link, UpstreamInput.Connected.Instance);
+        Receive(link, $"+PONG\r\n+OK\r\n+OK\r\n+OK\r\n+FULLRESYNC {Id} 420\r\n$100\r\n");
+        var again = Step(link, failed);
+        Assert.Contains("abandon", again);
+        Assert.DoesNotContain(again, line => line.Contains("(an array)", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -243,7 +259,7 @@ public sealed class UpstreamLinkTests
         {
             Step(link, UpstreamInput.Connected.Instance, now);
             Receive(link, "+PONG\r\n");
-            Receive(link, "+OK\r\n+OK\r\n");
+            Receive(link, "+OK\r\n+OK\r\n+OK\r\n");
             Receive(link, $"+FULLRESYNC {Id} 420\r\n$10\r\nREDIS");
             Step(link, new UpstreamInput.Disconnected("cut"), now);
             Step(link, new UpstreamInput.Position(ReplicationId.None, 0), now);
@@ -319,7 +335,7 @@ public sealed class UpstreamLinkTests
         Step(link, position, now: 5_000);
         Step(link, UpstreamInput.Connected.Instance, now: 5_000);
         Receive(link, "+PONG\r\n");
-        return Receive(link, "+OK\r\n+OK\r\n")[^1];
+        return Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
     }
 
     private (UpstreamLink Link, string Last) UntilSync(UpstreamInput.Position position, TakeoverRequest takeover = TakeoverRequest.None)
@@ -327,7 +343,7 @@ public sealed class UpstreamLinkTests
         var link = Started(new UpstreamSettings("h", 1, 2, Takeover: takeover), position);
         Step(link, UpstreamInput.Connected.Instance);
         Receive(link, "+PONG\r\n");
-        var last = Receive(link, "+OK\r\n+OK\r\n")[^1];
+        var last = Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
         return (link, last);
     }
 

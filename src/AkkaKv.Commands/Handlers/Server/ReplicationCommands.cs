@@ -71,6 +71,7 @@ internal static class ReplicationCommands
             string host = Encoding.UTF8.GetString(context.Args[1]);
             if (replication.GetFacts().Master is { } master && master.Port == port && master.Host.Equals(host, StringComparison.OrdinalIgnoreCase))
             {
+                replication.EndBackOff();
                 context.Reply.SimpleString("OK Already connected to specified master"u8);
                 return;
             }

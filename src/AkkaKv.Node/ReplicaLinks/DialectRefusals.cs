@@ -1,0 +1,122 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Remembers the replicas that were disconnected because of a key that they cannot hold, and decides what they get when they come back: never the rest of the stream, which has the same
+/// command; an error while the key is there; after that a snapshot, but not more than one in a minute. Used on the keyspace's turn.
+/// </summary>
+/// <remarks>Forgetting is safe: the replica is then disconnected at the same place again.</remarks>
+internal sealed class DialectRefusals(ReplicationContext context, ReplicationHistory history)
+{
+    private const long SnapshotIntervalMs = 60_000;
+    private const long LineIntervalMs = 60_000;
+    private const long ForgetAfterMs = 600_000;
+
+    private readonly Dictionary<(string Replica, Dialect Dialect), Incident> _incidents = [];
+
+    private long Now => context.MonotonicMs;
+
+    /// <summary>A replica is disconnected because of a key.</summary>
+    /// <param name="feed">The replica.</param>
+    /// <param name="obstacle">The key.</param>
+    /// <param name="streamEnd">The offset that the replica cannot get beyond; null if the key was in its snapshot.</param>
+    public void Disconnected(ReplicaFeed feed, NewerKey obstacle, long? streamEnd)
+    {
+        var incident = Note(feed.Name, feed.Dialect, obstacle);
+        if (streamEnd is { } end)
+            (incident.History, incident.StreamEnd) = (history.Id, end);
+        incident.SaidAtMs = Now;
+        var reason = feed.Dialect.Holds(obstacle.Feature) ? $"it cannot read the payload of RESTORE {NewerKey.Quote(obstacle.Key)}" : obstacle.Reason;
+        context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, reason);
+    }
+
+    /// <summary>A snapshot begins for the replica.</summary>
+    public void SnapshotBegins(ReplicaFeed feed)
+    {
+        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)
+            incident.NoSnapshotBeforeMs = Now + SnapshotIntervalMs;
+    }
+
+    /// <summary>What the replica gets if its place in the history allows <paramref name="byHistory"/>.</summary>
+    public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
+        byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id && byHistory.Offset <= incident.StreamEnd
+            ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
+            : byHistory;
+
+    /// <summary>The error for a replica that must not get what was decided; null if it may.</summary>
+    /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
+    public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
+    {
+        if (decision.IsContinue || dialect == Dialect.Current)
+            return null;
+        _incidents.TryGetValue((replica, dialect), out var incident);
+        if (FindObstacle(dialect, incident?.Obstacle) is { } obstacle)
+        {
+            incident = Note(replica, dialect, obstacle);
+            if (Now - incident.SaidAtMs >= LineIntervalMs)
+            {
+                incident.SaidAtMs = Now;
+                context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or change or delete such keys", replica, obstacle.Reason);
+            }
+
+            return $"NOMASTERLINK This replica cannot hold the master's data: {obstacle.Reason}";
+        }
+
+        return incident is not null && Now < incident.NoSnapshotBeforeMs
+            ? $"NOMASTERLINK This replica was disconnected because of the key {NewerKey.Quote(incident.Obstacle.Key)}, and gets at most one snapshot in a minute"
+            : null;
+    }
+
+    /// <summary>Hashes whose fields expire have an index. Streams have none, so only a snapshot finds them, and the one that it found is looked at.</summary>
+    private NewerKey? FindObstacle(Dialect dialect, NewerKey? last)
+    {
+        var store = context.Engine.Store;
+        for (var index = 0; index < store.DatabaseCount; index++)
+        {
+            var database = store[index];
+            if (!dialect.Holds(ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
+                return new NewerKey(database.NextExpiringHash.ToArray(), ValueFeature.FieldExpiry);
+            if (last is not null && !dialect.Holds(last.Feature) && Has(database, last))
+                return last;
+        }
+
+        return null;
+    }
+
+    private static bool Has(Database database, NewerKey key)
+    {
+        var entry = database.Find(key.Key);
+        return entry.Exists && Dialects.FeatureOf(entry) == key.Feature;
+    }
+
+    private Incident Note(string replica, Dialect dialect, NewerKey obstacle)
+    {
+        if (!_incidents.TryGetValue((replica, dialect), out var incident))
+        {
+            foreach (var old in _incidents.Where(pair => Now - pair.Value.NotedAtMs > ForgetAfterMs).ToList())
+                _incidents.Remove(old.Key);
+            _incidents[(replica, dialect)] = incident = new Incident(obstacle);
+        }
+
+        (incident.Obstacle, incident.NotedAtMs) = (obstacle, Now);
+        return incident;
+    }
+
+    private sealed class Incident(NewerKey obstacle)
+    {
+        public NewerKey Obstacle { get; set; } = obstacle;
+
+        public ReplicationId History { get; set; }
+
+        public long StreamEnd { get; set; } = -1;
+
+        public long NotedAtMs { get; set; }
+
+        public long SaidAtMs { get; set; } = long.MinValue / 2;
+
+        public long NoSnapshotBeforeMs { get; set; } = long.MinValue;
+    }
+}

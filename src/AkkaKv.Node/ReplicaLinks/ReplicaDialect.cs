@@ -1,0 +1,63 @@
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Finds out what a replica understands.</summary>
+/// <remarks>
+/// AkkaKv and Valkey say it in their handshakes. Redis does not: 7.0 and 7.4 send the same, and so do 8.0 and 8.8. So a Redis is asked on its own port, by two commands without arguments,
+/// which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is asked, never an address that it has named. A Redis that cannot be asked
+/// is taken for the newest version that sends its handshake, so that no replica is refused on suspicion.
+/// </remarks>
+internal static class ReplicaDialect
+{
+    private const int FirstValkeyWithFieldExpiry = 9;
+    private const int ReplyLengthMax = 1024;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
+    public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
+    {
+        { UnderstandsStreamState: true } => Dialect.Current,
+        { HashSeedMark.Length: > 0 } => Dialect.Redis74,
+        { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
+        { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
+
+        // A tool, such as redis-cli --rdb. A backup must have everything.
+        { ListeningPort: 0 } or { WantsRdbOnly: true } => Dialect.Current,
+        _ => null,
+    };
+
+    /// <summary>The dialect of a Redis that could not be asked.</summary>
+    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Current : Dialect.Redis74;
+
+    /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
+    public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
+    {
+        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, ["HPERSIST"], ["XNACK"]) with
+        {
+            TimeoutKind = TimeoutKind.WholeCall,
+            LineLengthMax = ReplyLengthMax,
+        };
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(outcome.Replies is [var fields, var streams] ? Of(Knows(fields), Knows(streams)) : null));
+    }
+
+    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState) => (knowsFieldExpiry, knowsStreamState) switch
+    {
+        (false, _) => Dialect.Redis70,
+        (true, false) => Dialect.Redis74,
+        (true, true) => Dialect.Current,
+        _ => null,
+    };
+
+    private static bool? Knows(ReadOnlySpan<byte> reply)
+    {
+        if (reply.StartsWith("-ERR unknown command"u8))
+            return false;
+        return reply.StartsWith("-ERR wrong number of arguments"u8) ? true : null;
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the command and still confirms
+/// its offset, so it must never get it. Runs on the replica's actor; a replica that understands everything has no screen.
+/// </summary>
+/// <remarks>
+/// Nothing is held back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the link may be cut inside either.
+/// </remarks>
+internal sealed class StreamScreen(Dialect dialect)
+{
+    /// <summary>A longer key is reported by its beginning.</summary>
+    private const int KeyLengthMax = 1024;
+    private const int NameLengthMax = 16;
+    private const int PayloadIndex = 3;
+    private const int LineEndLength = 2;
+
+    private readonly byte[] _name = new byte[NameLengthMax];
+    private readonly byte[] _key = new byte[KeyLengthMax];
+    private int _nameLength;
+    private int _keyLength;
+
+    // The line that is being read: its first byte, 0 before that, and the number in it.
+    private byte _lineKind;
+    private long _number;
+
+    // The argument that is being read: its place in the command, its length, and how much of it and its line end is still to come.
+    private int _index;
+    private long _length;
+    private long _left;
+
+    /// <summary>The key of the command at which the stream must end; null while there is none.</summary>
+    public NewerKey? Obstacle { get; private set; }
+
+    private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);
+
+    /// <summary>Takes the next bytes of the stream and returns how many of them may be sent: all, unless it has found an <see cref="Obstacle"/>.</summary>
+    public int Pass(ReadOnlySpan<byte> bytes)
+    {
+        var commandAt = 0;
+        for (var at = 0; at < bytes.Length && Obstacle is null;)
+        {
+            if (_left > 0)
+            {
+                at += ReadArgument(bytes[at..]);
+                continue;
+            }
+
+            if (_lineKind == 0 && bytes[at] == '*')
+                commandAt = at;
+            ReadLine(bytes[at++]);
+        }
+
+        return Obstacle is null ? bytes.Length : commandAt;
+    }
+
+    private void ReadLine(byte next)
+    {
+        if (next == '\n')
+        {
+            if (_lineKind == '*')
+                (_index, _nameLength, _keyLength) = (0, 0, 0);
+            else if (_lineKind == '$')
+                (_length, _left) = (_number, _number + LineEndLength);
+            (_lineKind, _number) = (0, 0);
+        }
+        else if (_lineKind == 0)
+        {
+            _lineKind = next;
+        }
+        else if (char.IsAsciiDigit((char)next) && _number <= int.MaxValue)
+        {
+            _number = (_number * 10) + (next - '0');
+        }
+    }
+
+    private int ReadArgument(ReadOnlySpan<byte> bytes)
+    {
+        var taken = (int)Math.Min(_left, bytes.Length);
+        var content = bytes[..(int)Math.Clamp(_left - LineEndLength, 0, taken)];
+        if (_index == 0)
+            _nameLength += Keep(content, _name.AsSpan(_nameLength));
+        else if (_index == 1)
+            _keyLength += Keep(content, _key.AsSpan(_keyLength));
+        else if (_index == PayloadIndex && _left == _length + LineEndLength && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)) && !dialect.Reads(content[0]))
+            Stop(Dialects.FeatureOf(content[0]));
+        _left -= taken;
+        if (_left == 0 && _index++ == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
+            Stop(feature);
+        return taken;
+    }
+
+    private ValueFeature FeatureOfCommand()
+    {
+        if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
+            return ValueFeature.FieldExpiry;
+        return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;
+    }
+
+    private bool Is(ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(Name, name);
+
+    private void Stop(ValueFeature feature) => Obstacle = new NewerKey(_key[.._keyLength], feature);
+
+    private static int Keep(ReadOnlySpan<byte> content, Span<byte> room)
+    {
+        var length = Math.Min(content.Length, room.Length);
+        content[..length].CopyTo(room);
+        return length;
+    }
+}
