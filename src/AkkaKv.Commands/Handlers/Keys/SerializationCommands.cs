@@ -1,6 +1,8 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;
@@ -106,35 +108,76 @@ internal static class SerializationCommands
         if (expireAtMs != Database.NoExpiry)
         {
             context.Database.SetExpiry(key, expireAtMs);
-            if (!options.IsAbsolute)
-            {
-                PropagateAbsolute(context, expireAtMs);
-            }
         }
 
         Entry entry = context.Database.Find(key);
+        Propagate(context, entry, options);
         entry.AccessClock = options.ClockAt(context);
         context.SignalModified(key);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "restore"u8, key);
     }
 
-    /// <summary>Replicas must not count the time to live from when they hear of it.</summary>
-    private static void PropagateAbsolute(CommandContext context, long expireAtMs)
+    /// <summary>
+    /// Replicas must not count the time to live from when they hear of it. They also need a payload that they read: Redis and Valkey refuse each other's versions, and share no form
+    /// for a hash whose fields expire.
+    /// </summary>
+    private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
-        context.PropagateInstead(context.Args.Count + 1);
+        bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;
+        if (Dialects.FeatureOf(entry) == ValueFeature.FieldExpiry)
+        {
+            PropagateRestore(context, entry, DumpPayload.CreateHashWithoutExpiries(entry).Span, isRelative);
+            PropagateFieldExpiries(context, entry);
+        }
+        else if (DumpPayload.IsNewerThanRedis70(context.Args[3]))
+        {
+            PropagateRestore(context, entry, DumpPayload.Create(entry, compress: true, context.Store.Limits).Span, isRelative);
+        }
+        else if (isRelative)
+        {
+            PropagateRestore(context, entry, context.Args[3], isRelative);
+        }
+    }
+
+    private static void PropagateRestore(CommandContext context, Entry entry, ReadOnlySpan<byte> payload, bool isRelative)
+    {
+        context.PropagateInstead(context.Args.Count + (isRelative ? 1 : 0));
         for (int i = 0; i < context.Args.Count; i++)
         {
-            if (i == 2)
+            if (i == 2 && isRelative)
             {
-                context.PropagateArgument(expireAtMs);
+                context.PropagateArgument(entry.ExpireAtMs);
             }
             else
             {
-                context.PropagateArgument(context.Args[i]);
+                context.PropagateArgument(i == 3 ? payload : context.Args[i]);
             }
         }
 
-        context.PropagateArgument("ABSTTL"u8);
+        if (isRelative)
+        {
+            context.PropagateArgument("ABSTTL"u8);
+        }
+    }
+
+    private static void PropagateFieldExpiries(CommandContext context, Entry entry)
+    {
+        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        foreach (HashField field in context.Database.ReadHash(entry))
+        {
+            if (field.ExpireAtMs == Database.NoExpiry)
+            {
+                continue;
+            }
+
+            context.PropagateInstead(6);
+            context.PropagateArgument("HPEXPIREAT"u8);
+            context.PropagateArgument(entry.Key);
+            context.PropagateArgument(field.ExpireAtMs);
+            context.PropagateArgument("FIELDS"u8);
+            context.PropagateArgument(1);
+            context.PropagateArgument(field.Name.AsBytes(scratch));
+        }
     }
 
     private static bool TryReadExpiry(CommandContext context, RestoreOptions options, out long expireAtMs)
