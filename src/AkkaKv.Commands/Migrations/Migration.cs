@@ -28,7 +28,10 @@ public sealed class Migration
     public int ReplyCount => Preliminaries + Keys.Count;
 
     /// <summary>How many of the replies stand before those of the keys.</summary>
-    internal int Preliminaries { get; }
+    public int Preliminaries { get; }
+
+    /// <summary>What to send if the target cannot read the hashes whose fields expire; null: there are none.</summary>
+    public ValkeyRetry? Retry { get; internal init; }
 
     /// <summary>The database of the keys.</summary>
     internal int DatabaseIndex { get; }
@@ -38,6 +41,11 @@ public sealed class Migration
 
     internal IReadOnlyList<MigratingKey> Keys { get; }
 }
+
+/// <summary>A second request of a migration, with the hashes whose fields expire in Valkey's form. No payload of such a hash suits both Redis and Valkey.</summary>
+/// <param name="Request">The preliminaries again, then one RESTORE for each of these hashes.</param>
+/// <param name="Replies">For each of them, the index of its reply to the first request.</param>
+public sealed record ValkeyRetry(byte[] Request, IReadOnlyList<int> Replies);
 
 /// <summary>Where keys migrate to.</summary>
 /// <param name="Host">A name or an address.</param>

@@ -4,6 +4,7 @@ using AkkaKv.Commands.Migrations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Outbound;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.DataNode;
 
@@ -24,8 +25,48 @@ internal static class MigrationTransfer
             LineLengthMax = ReplyLengthMax,
             Traffic = traffic,
         };
-        RespCall.Start(machine.Network, machine.Workers, request, outcome => keyspace.Post(new MigrationEnded(migration, ResultOf(outcome))));
+        RespCall.Start(machine.Network, machine.Workers, request, outcome =>
+        {
+            var first = ResultOf(outcome);
+            if (migration.Retry is not { } retry || !IsWanted(retry, first, migration.Preliminaries))
+            {
+                keyspace.Post(new MigrationEnded(migration, first));
+                return;
+            }
+
+            var commands = new OutputBuffer();
+            commands.Write(retry.Request);
+            RespCall.Start(
+                machine.Network,
+                machine.Workers,
+                request with { Commands = commands, ReplyCount = migration.Preliminaries + retry.Replies.Count },
+                second => keyspace.Post(new MigrationEnded(migration, Merge(retry, first, ResultOf(second), migration.Preliminaries))));
+        });
     }
+
+    /// <summary>Whether the target has taken none of the hashes, and has said of one that it cannot read it.</summary>
+    private static bool IsWanted(ValkeyRetry retry, MigrationResult first, int preliminaries) =>
+        first.Failure == MigrationFailure.None
+        && !first.Replies.Take(preliminaries).Any(IsError)
+        && retry.Replies.All(index => IsError(first.Replies[index]))
+        && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
+
+    /// <summary>The first replies, with the second ones for the hashes. A hash keeps its first error, and so stays here, unless the second request has stored it or found its key in use.</summary>
+    private static MigrationResult Merge(ValkeyRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
+    {
+        if (second.Replies.Take(preliminaries).Any(IsError))
+            return first;
+        string[] replies = [.. first.Replies];
+        foreach (var (index, reply) in retry.Replies.Zip(second.Replies.Skip(preliminaries)))
+        {
+            if (!IsError(reply) || reply.StartsWith("-BUSYKEY", StringComparison.Ordinal))
+                replies[index] = reply;
+        }
+
+        return first with { Replies = replies };
+    }
+
+    private static bool IsError(string reply) => reply.StartsWith('-');
 
     private static MigrationResult ResultOf(RespOutcome outcome) => outcome switch
     {
