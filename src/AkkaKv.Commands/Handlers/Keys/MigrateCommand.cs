@@ -34,7 +34,10 @@ internal static class MigrateCommand
             return;
         }
 
-        var migration = new Migration(request.Target, context.Database.Index, request.Copy, keys, output, preliminaries);
+        var migration = new Migration(request.Target, context.Database.Index, request.Copy, keys, output, preliminaries)
+        {
+            Retry = RetryForValkey(context, request, keys),
+        };
         if (!context.Engine.Server.BeginMigration(migration))
         {
             output.Clear();
@@ -92,19 +95,43 @@ internal static class MigrateCommand
                 continue;
             }
 
-            RequestWriter.WriteHeader(output, request.Replace ? 5 : 4);
-            RequestWriter.WriteArgument(output, "RESTORE"u8);
-            RequestWriter.WriteArgument(output, key);
-            RequestWriter.WriteArgument(output, expires ? Math.Max(ttlMs, 1) : 0);
-            RequestWriter.WriteArgument(output, DumpPayload.Create(entry, compress: true).Span);
-            if (request.Replace)
-            {
-                RequestWriter.WriteArgument(output, "REPLACE"u8);
-            }
-
+            WriteRestore(context, request, entry, DumpPayload.Create(entry, compress: true).Span, output);
             keys.Add(new MigratingKey(key.ToArray()));
         }
 
         return any;
+    }
+
+    private static ValkeyRetry? RetryForValkey(CommandContext context, MigrationRequest request, List<MigratingKey> keys)
+    {
+        var output = new OutputBuffer();
+        int preliminaries = WritePreliminaries(context, request, output);
+        List<int> replies = [];
+        for (int i = 0; i < keys.Count; i++)
+        {
+            Entry entry = context.Database.Find(keys[i].Name);
+            if (entry.Exists && Dialects.FeatureOf(entry) == ValueFeature.FieldExpiry)
+            {
+                WriteRestore(context, request, entry, DumpPayload.CreateHashForValkey(entry).Span, output);
+                replies.Add(preliminaries + i);
+            }
+        }
+
+        ValkeyRetry? retry = replies.Count > 0 ? new ValkeyRetry(output.ToArray(), replies) : null;
+        output.Clear();
+        return retry;
+    }
+
+    private static void WriteRestore(CommandContext context, MigrationRequest request, Entry entry, ReadOnlySpan<byte> payload, OutputBuffer output)
+    {
+        RequestWriter.WriteHeader(output, request.Replace ? 5 : 4);
+        RequestWriter.WriteArgument(output, "RESTORE"u8);
+        RequestWriter.WriteArgument(output, entry.Key);
+        RequestWriter.WriteArgument(output, entry.ExpireAtMs != Database.NoExpiry ? Math.Max(entry.ExpireAtMs - context.NowMs, 1) : 0);
+        RequestWriter.WriteArgument(output, payload);
+        if (request.Replace)
+        {
+            RequestWriter.WriteArgument(output, "REPLACE"u8);
+        }
     }
 }
