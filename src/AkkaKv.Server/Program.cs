@@ -14,6 +14,7 @@ root.Add(CheckCommand.Create());
 root.Add(ClusterCommand.Create());
 root.Add(PingCommand.Create());
 root.Add(ImportCommand.Create());
+root.Add(ConvertCommand.Create());
 
 // Commands that run until a signal handle signals themselves: they have children to stop and state to write.
 return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });

@@ -1,0 +1,51 @@
+using System.CommandLine;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Server.CommandLine;
+
+/// <summary><c>akkakv convert --for SERVER SOURCE TARGET</c>: writes the data of an RDB file for Redis or Valkey, or names a key that the server cannot hold.</summary>
+internal static class ConvertCommand
+{
+    private const int DatabasesMax = 65_536;
+
+    private static readonly Dictionary<string, Dialect> Servers = new(StringComparer.Ordinal)
+    {
+        ["redis-7.0"] = Dialect.Redis70,
+        ["redis-7.4"] = Dialect.Redis74,
+        ["redis-8.8"] = Dialect.Current,
+        ["valkey-9"] = Dialect.Valkey9,
+    };
+
+    /// <summary>Describes the command.</summary>
+    public static Command Create()
+    {
+        var source = new Argument<string>("SOURCE") { Description = "An RDB file, as SAVE or redis-cli --rdb writes it." };
+        var target = new Argument<string>("TARGET") { Description = "The new RDB file, or with --aof the new directory. It must not exist." };
+        var server = new Option<string>("--for") { Description = "The oldest server that is to load it.", Required = true };
+        server.AcceptOnlyFromAmong([.. Servers.Keys]);
+        var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
+        var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
+        var command = new Command("convert", "Write the data of an RDB file for Redis or Valkey, or name a key that the server cannot hold. The data must fit into memory.")
+        {
+            source, target, server, aof, databases,
+        };
+        command.SetAction(parsed =>
+        {
+            if (parsed.GetValue(databases) is < 1 or > DatabasesMax)
+            {
+                Console.Error.WriteLine($"--databases must be from 1 to {DatabasesMax}");
+                return ExitCodes.WrongConfiguration;
+            }
+
+            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, parsed.GetValue(databases));
+            string? problem = conversion.Convert(parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
+            if (problem is null)
+                return ExitCodes.Ok;
+            Console.Error.WriteLine($"Not converted: {problem}");
+            return ExitCodes.Failed;
+        });
+        return command;
+    }
+}
