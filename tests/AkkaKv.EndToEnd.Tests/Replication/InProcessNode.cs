@@ -21,13 +21,17 @@ internal sealed class InProcessNode : IServer, IAsyncDisposable
     public string Folder => _directory.FullName;
 
     /// <summary>Starts a node; settings as given for --set.</summary>
-    public static async Task<InProcessNode> StartAsync(params string[] sets)
+    public static Task<InProcessNode> StartAsync(params string[] sets) => StartWithFilesAsync(_ => { }, sets);
+
+    /// <summary>The same, after <paramref name="fill"/> has put files into the node's own directory.</summary>
+    public static async Task<InProcessNode> StartWithFilesAsync(Action<string> fill, params string[] sets)
     {
         var port = FreePorts.One();
         var directory = new TestDirectory();
         var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [], [$"akkakv.gateway.port={port}", $"akkakv.data-dir={directory.FullName}", .. sets], new Hashtable());
         Assert.Empty(loaded.Problems);
-        var host = new NodeHost(loaded.Settings!, NullLoggerFactory.Instance);
+        fill(loaded.Settings!.StateDirectory);
+        var host = new NodeHost(loaded.Settings, NullLoggerFactory.Instance);
         await host.StartAsync();
         return new InProcessNode(port, host, directory);
     }

@@ -1,0 +1,169 @@
+using System.Text;
+using AkkaKv.EndToEnd.Tests.Differential;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Replication;
+
+/// <summary>Each server gets forms that it understands, or is refused with the key and the reason.</summary>
+public sealed class DialectTests
+{
+    [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    public async Task Only_the_replica_that_cannot_hold_an_expiring_field_is_disconnected_and_it_returns_when_the_field_is_gone()
+    {
+        using var master = await DataNode.StartAsync();
+        using var client = new RawConnection(master.Port);
+        client.Ask("HSET", "h", "f", "v", "g", "w");
+        string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
+        using var old = new RealRedis(Peer.Redis70, follow);
+        using var valkey = new RealRedis(Peer.Valkey, follow);
+
+        // So its handshake is that of Redis 7.0 and 7.4.
+        using var newer = new RealRedis(Peer.Redis88, [.. follow, "--repl-rdb-channel", "no"]);
+        Assert.Equal(3, client.Ask("WAIT", "3", "15000").Integer);
+
+        client.Execute([Request.Of("MULTI"), Request.Of("SET", "with", "it"), Request.Of("HEXPIRE", "h", "1000", "FIELDS", "1", "f"), Request.Of("EXEC")]);
+        await master.Process.LineAsync($"Replica 127.0.0.1:{old.Port} is disconnected: the hash \"h\" has fields that expire");
+        await ServerContent.AssertReplicatedAsync(master.Port, valkey.Port);
+        await ServerContent.AssertReplicatedAsync(master.Port, newer.Port);
+        Assert.InRange(client.Ask("WAIT", "3", "50").Integer, 0, 2);
+        Assert.Equal(1, (await RespConnection.OnceAsync(old.Port, "DBSIZE")).Integer);
+        Assert.StartsWith("-NOMASTERLINK This replica cannot hold the master's data: the hash \"h\"", AskForSnapshot(master.Port, old.Port));
+        Assert.Equal("3", await RespConnection.InfoAsync(master.Port, "stats", "sync_full"));
+
+        client.Ask("HPERSIST", "h", "FIELDS", "1", "f");
+        await ServerContent.AssertReplicatedAsync(master.Port, old.Port);
+        Assert.Equal("4", await RespConnection.InfoAsync(master.Port, "stats", "sync_full"));
+    }
+
+    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    public async Task The_newer_state_of_streams_goes_to_Redis_8_and_not_to_Valkey()
+    {
+        await using var master = await InProcessNode.StartAsync();
+        using var client = new RawConnection(master.Port);
+        string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
+        using var attached = new RealRedis(Peer.Valkey, follow);
+        Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
+        string[] add = ["XADD", "s", "IDMP", "producer", "first", "*", "f", "v"];
+        var id = client.Ask(add).Text;
+        await AssertRefusedAsync(attached);
+
+        // This one is found out only by its snapshot.
+        using var late = new RealRedis(Peer.Valkey, follow);
+        await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
+        await AssertRefusedAsync(late);
+
+        using var redis = new RealRedis(Peer.Redis88, follow);
+        await ServerContent.AssertReplicatedAsync(master.Port, redis.Port);
+        await RespConnection.OnceAsync(redis.Port, "REPLICAOF", "NO", "ONE");
+        Assert.Equal(id, (await RespConnection.OnceAsync(redis.Port, add)).Text);
+        Assert.Equal("3", await master.InfoAsync("stats", "sync_full"));
+
+        client.Ask("SAVE");
+        Assert.Equal("REDIS0014"u8.ToArray(), (await File.ReadAllBytesAsync(Path.Combine(master.Folder, $"127.0.0.1-{master.Port}", "dump.rdb")))[..9]);
+        Assert.Equal(14, client.Ask("DUMP", "s").Bytes[^10]);
+
+        async Task AssertRefusedAsync(RealRedis valkey)
+        {
+            await Eventually.TrueAsync("the end of the link", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
+            Assert.Contains("the stream \"s\" has idempotency state", AskForSnapshot(master.Port, valkey.Port, "version", "9.1.0"));
+            Assert.Equal(0, (await RespConnection.OnceAsync(valkey.Port, "DBSIZE")).Integer);
+        }
+    }
+
+    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    public async Task What_is_restored_reaches_a_Valkey_replica()
+    {
+        await using var master = await InProcessNode.StartAsync();
+        using var valkey = new RealRedis(Peer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
+        using var redis = new RealRedis(Peer.Redis88);
+        using var source = redis.Connect();
+        using var client = new RawConnection(master.Port);
+        Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
+        Fill(source);
+        foreach (var key in (string[])["plain", "h"])
+            Assert.Equal("OK", client.Ask("RESTORE", key, "900000", Encoding.Latin1.GetString(source.Ask("DUMP", key).Bytes)).Text);
+        await ServerContent.AssertReplicatedAsync(master.Port, valkey.Port);
+        Assert.Equal("1", await master.InfoAsync("stats", "sync_full"));
+    }
+
+    [RequiresProgramTheory(Peer.Redis88Server, Peer.ValkeyServer)]
+    [InlineData(Peer.Redis88Server)]
+    [InlineData(Peer.ValkeyServer)]
+    public async Task A_hash_migrates_with_the_expiries_of_its_fields(string server)
+    {
+        await using var ours = await InProcessNode.StartAsync();
+        using var target = new RealRedis(Peer.Of(server));
+        using var client = new RawConnection(ours.Port);
+        Fill(client);
+        var expected = ServerContent.Read(ours.Port);
+        Assert.Equal("OK", client.Ask("MIGRATE", "127.0.0.1", $"{target.Port}", "", "0", "15000", "KEYS", "plain", "h").Text);
+        ServerContent.AssertSame(expected, target.Port);
+        Assert.Equal(0, client.Ask("DBSIZE").Integer);
+    }
+
+    [RequiresProgramTheory(Peer.Redis88Server)]
+    [InlineData("ARSET unknown 0 x")]
+    [InlineData("VADD unknown VALUES 2 1 2 x")]
+    public async Task A_replica_that_meets_an_unsupported_type_keeps_its_data_until_it_is_told_to_try_again(string command)
+    {
+        using var master = new RealRedis(Peer.Redis88);
+        using var client = master.Connect();
+        Assert.False(client.Ask(command.Split(' ')).IsError);
+        using var replica = await DataNode.StartAsync();
+        await replica.CallAsync("SET", "own", "data");
+        await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
+        await replica.Process.LineAsync("The master's data cannot be loaded");
+        Assert.Equal("data", (await replica.CallAsync("GET", "own")).Text);
+
+        client.Ask("DEL", "unknown");
+        Fill(client);
+        await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
+        await ServerContent.AssertReplicatedAsync(master.Port, replica.Port);
+        Assert.Equal("2", await RespConnection.InfoAsync(master.Port, "stats", "sync_full"));
+    }
+
+    [Fact]
+    public async Task Convert_names_the_key_that_the_server_cannot_hold_and_writes_nothing()
+    {
+        await using var ours = await InProcessNode.StartAsync();
+        using var client = new RawConnection(ours.Port);
+        Fill(client);
+        client.Ask("SAVE");
+        var target = Path.Combine(ours.Folder, "converted.rdb");
+        using var convert = TestProcess.AkkaKv("convert", "--for", "redis-7.0", Path.Combine(ours.Folder, $"127.0.0.1-{ours.Port}", "dump.rdb"), target);
+        Assert.Equal(1, await convert.EndAsync());
+        Assert.Contains("database 0: the hash \"h\" has fields that expire", convert.Output);
+        Assert.False(File.Exists(target));
+    }
+
+    [Fact]
+    public async Task A_node_that_cannot_load_its_file_never_says_that_it_is_ready()
+    {
+        using var directory = new TestDirectory();
+        directory.Write("dump.rdb", "REDIS0014\u001c\u0001k\0");
+        using var node = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.data-dir={directory.FullName}");
+        Assert.Equal(1, await node.EndAsync());
+        Assert.Contains("(array) cannot be loaded", node.Output);
+        Assert.DoesNotContain("Ready to accept connections", node.Output);
+    }
+
+    private static void Fill(RawConnection connection)
+    {
+        connection.Ask("SET", "plain", "value");
+        connection.Ask("HSET", "h", "f", "v", "g", "w");
+        connection.Ask("HEXPIRE", "h", "1000", "FIELDS", "1", "f");
+    }
+
+    /// <summary>The answer to PSYNC in the name of the server on <paramref name="replica"/>.</summary>
+    private static string AskForSnapshot(int master, int replica, params string[] options)
+    {
+        using var connection = new RawConnection(master);
+        connection.Ask(["REPLCONF", "listening-port", $"{replica}", .. options]);
+        connection.Send("PSYNC ? -1\r\n"u8);
+        while (true)
+        {
+            if (connection.ReadLine() is { Length: > 0 } line)
+                return Encoding.ASCII.GetString(line);
+        }
+    }
+}

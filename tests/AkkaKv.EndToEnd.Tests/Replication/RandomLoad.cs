@@ -1,0 +1,61 @@
+using AkkaKv.EndToEnd.Tests.Differential;
+using AkkaKv.EndToEnd.Tests.Harness;
+using Generator = System.Func<AkkaKv.EndToEnd.Tests.Differential.ArgumentPool, System.Collections.Generic.IEnumerable<byte[]>>;
+
+namespace AkkaKv.EndToEnd.Tests.Replication;
+
+/// <summary>The random commands of the differential tests, from several clients at once. Each client has a database of its own, so a seed gives the same data however they interleave.</summary>
+internal sealed class RandomLoad
+{
+    private const int CommandsPerRound = 500;
+
+    private static readonly string[] AcrossDatabases = ["SELECT", "FLUSHALL", "FLUSHDB", "SWAPDB", "MOVE"];
+
+    private readonly CommandGenerator[] _clients;
+    private readonly Peer _peer;
+
+    /// <param name="peer">Only commands that it knows are drawn.</param>
+    /// <param name="seed">The seed.</param>
+    public RandomLoad(Peer peer, int seed)
+    {
+        Generator[][] families =
+        [
+            [.. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All],
+            peer == Peer.Redis70 ? HashGenerators.All : [.. HashGenerators.All, .. ExpiringFields],
+            ListGenerators.All,
+            SetGenerators.All,
+            SortedSetGenerators.All,
+            StreamGenerators.All,
+            GeoGenerators.All,
+        ];
+        _peer = peer;
+        _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
+    }
+
+    /// <summary>Hashes that keep expiring fields to the end: one compact, and one large enough to be saved in parts.</summary>
+    private static Generator[] ExpiringFields =>
+    [
+        pool => Words($"HSET small f{pool.Random.Next(8)} {pool.Random.Next(100)}"),
+        pool => Words($"HSET large {string.Join(' ', Enumerable.Range(pool.Random.Next(5000), 100).Select(number => $"f{number} 1"))} f1 1"),
+        pool => Words($"HPEXPIREAT {Hash(pool)} {4_000_000_000_000 + pool.Random.Next(5)} FIELDS 2 f{pool.Random.Next(8)} f{pool.Random.Next(5000)}"),
+        pool => Words($"HEXPIRE {Hash(pool)} {pool.Random.Next(1000, 9000)} FIELDS 2 f{pool.Random.Next(8)} f{pool.Random.Next(5000)}"),
+        pool => Words($"HPERSIST {Hash(pool)} FIELDS 1 f{pool.Random.Next(8)}"),
+        pool => Words($"{pool.Pick("HINCRBY", "HINCRBYFLOAT")} {Hash(pool)} f{pool.Random.Next(8)} 2"),
+    ];
+
+    /// <summary>Sends each client's next commands; ends when all are answered.</summary>
+    public Task RoundAsync(int port) => Task.WhenAll(_clients.Select((client, database) => Task.Run(() =>
+    {
+        using var connection = new RawConnection(port);
+        var requests = client.Steps(CommandsPerRound).SelectMany(step => step.Requests).Where(IsSent);
+        connection.Execute([Request.Of("SELECT", $"{ServerContent.Databases - 1 - database}"), .. requests]);
+    })));
+
+    /// <summary>Valkey refuses hexadecimal scores, which we and Redis accept and propagate as they came.</summary>
+    private bool IsSent(Request request) =>
+        !AcrossDatabases.Contains(request.Name) && !(_peer == Peer.Valkey && request.Arguments.Any(argument => argument.AsSpan().IndexOf("0x"u8) >= 0));
+
+    private static string Hash(ArgumentPool pool) => pool.Pick("small", "large");
+
+    private static IEnumerable<byte[]> Words(string command) => command.Split(' ').Select(ArgumentPool.Bytes);
+}
