@@ -28,7 +28,7 @@ internal sealed class ReplicationTarget : IFuzzTarget
             2 => $"+FULLRESYNC {Id} {random.Next()}\r\n\n${snapshot.Length}\r\n{snapshot}",
             _ => $"+FULLRESYNC {Id} {random.Next()}\r\n$EOF:{Id}\r\n{snapshot}{Id}",
         };
-        return Encoding.Latin1.GetBytes($"+PONG\r\n+OK\r\n+OK\r\n{sync}*1\r\n$4\r\nPING\r\n");
+        return Encoding.Latin1.GetBytes($"+PONG\r\n+OK\r\n+OK\r\n+OK\r\n{sync}*1\r\n$4\r\nPING\r\n");
     }
 
     /// <inheritdoc/>
