@@ -510,7 +510,6 @@ internal sealed class Dispatcher
         }
 
         _propagation.BeginCommand();
-        long outputBefore = reply.Output.Length;
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         Run(row);
@@ -539,7 +538,7 @@ internal sealed class Dispatcher
 
         if (_engine.Settings.SlotMetrics != SlotMetrics.None)
         {
-            _engine.Slots.Usage.Count(context, row, request, nanoseconds, reply.Output.Length - outputBefore);
+            _engine.Slots.Usage.Count(context, row, request, nanoseconds, reply.Output.Length - replied);
         }
 
         if (session.Tracking is { } tracking)

@@ -43,7 +43,7 @@ internal sealed class ElementScan
     public static ElementScan? TryBegin(CommandContext context, DataType type, out ulong cursor, out Entry entry)
     {
         entry = default;
-        if (!TryParseCursor(context, out cursor))
+        if (!ScanCursor.TryParse(context.Args[2], context.Settings.RepliesAsRedis8, out cursor))
         {
             context.Reply.Error("ERR invalid cursor"u8);
             return null;
@@ -88,19 +88,6 @@ internal sealed class ElementScan
         }
 
         _gathered.Clear();
-    }
-
-    /// <summary>Redis 8 skips leading blanks, and refuses an empty or negative cursor.</summary>
-    private static bool TryParseCursor(CommandContext context, out ulong cursor)
-    {
-        ReadOnlySpan<byte> text = context.Args[2];
-        if (!context.Settings.RepliesAsRedis8)
-        {
-            return ScanCursor.TryParse(text, out cursor);
-        }
-
-        ReadOnlySpan<byte> number = text.TrimStart(" \t\n\v\f\r"u8);
-        return ScanCursor.TryParse(number, out cursor) && number is [not 0, ..] && !(DecimalNumber.TryParse(text, out long signed) && signed < 0);
     }
 
     private bool TryReadOptions(DataType type)
