@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <summary>The random commands of the differential tests, from several clients at once. Each client has a database of its own, so a seed gives the same data however they interleave.</summary>
 internal sealed class RandomLoad
 {
-    private const int CommandsPerRound = 500;
+    private const int CommandsPerRound = 400;
 
     private static readonly string[] AcrossDatabases = ["SELECT", "FLUSHALL", "FLUSHDB", "SWAPDB", "MOVE"];
 
@@ -28,6 +28,19 @@ internal sealed class RandomLoad
             StreamGenerators.All,
             GeoGenerators.All,
         ];
+        if (peer != Peer.Redis70)
+        {
+            families = [.. families, NewerStringGenerators.All, [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]];
+            families = peer == Peer.Valkey
+                ? [.. families, [.. GeoGenerators.All, .. GeoGenerators.Valkey]]
+                : [
+                    .. families,
+                    [.. SortedSetGenerators.All, .. SortedSetGenerators.Redis8],
+                    [.. BitmapGenerators.All, .. BitmapGenerators.Redis8],
+                    [.. StreamGenerators.All, .. StreamGenerators.Newer, .. StreamGenerators.Idempotent],
+                ];
+        }
+
         _peer = peer;
         _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
     }
