@@ -354,6 +354,10 @@ base.tonumber = function(...)
         end
         if type(value) == "string" then
             local number = tonumber(value)
+            if number == 0 then
+                -- Lua 5.4 reads "-0" as an integer, which has no sign.
+                return match(value, "^%s*%-") and -0.0 or 0.0
+            end
             if number then
                 return number + 0.0
             end

@@ -47,6 +47,7 @@ public sealed class MetatableTests : IDisposable
     [InlineData("tostring(setmetatable({}, {__name = 'X'})):sub(1, 9)", "\"table: 0x\"")]
     [InlineData("tostring(setmetatable({}, {__tostring = function() return 12 end}))", "(integer) 12")]
     [InlineData("tostring(cjson.decode('nan'))", "\"nan\"")]
+    [InlineData("tostring(tonumber('-0'))", "\"-0\"")]
     public void Values_are_written_as_5_1_writes_them(string expression, string expected) => Answers(expected, "return " + expression);
 
     [Theory]

@@ -582,6 +582,8 @@ for i = 1, 2, {} do end
 -- Numbers in other radices are unsigned.
 return {tostring(tonumber('ffffffffffffffff', 16)), tostring(tonumber('fffffffffffffffff', 16)), tostring(tonumber('-ff', 16)), tostring(tonumber('0xff', 16))}
 ----
+return {tostring(tonumber('-0')), tostring(tonumber(' -0.0')), tostring(1 / tonumber('0'))}
+----
 return string.format('%.17g %.17g', tonumber('fedcba9876543210', 16), tonumber('8000000000000401', 16))
 ----
 return {tostring(tonumber('nan')), tostring(tonumber('-nan'))}
