@@ -146,7 +146,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv { gateway { port = abc } }", "FILE:1: akkakv.gateway.port: expected a port from 0 to 65535, found 'abc'")]
     [InlineData("akkakv {\n\n  gateway.port = 70000\n}", "FILE:3: akkakv.gateway.port: expected a port from 0 to 65535, found '70000'")]
     [InlineData("akkakv.roles = [data, master]", "FILE:1: akkakv.roles: expected a list of data, sentinel and gateway, found 'master'")]
-    [InlineData("akkakv.log.level = loud", "FILE:1: akkakv.log.level: expected one of debug, verbose, info, warning, error, found 'loud'")]
+    [InlineData("akkakv.log.level = loud", "FILE:1: akkakv.log.level: expected one of debug, verbose, info, warning, error, nothing, found 'loud'")]
     [InlineData("akkakv.parameters.maxmemory = 7", "FILE:1: akkakv.parameters.maxmemory: expected akkakv.keyspace.max-memory instead, which is the same")]
     [InlineData("akkakv.parameters.no-such = 7", "FILE:1: akkakv.parameters.no-such: is not a parameter that can be set here")]
     [InlineData("akkakv.parameters.slowlog-max-len = x", "FILE:1: akkakv.parameters.slowlog-max-len: argument couldn't be parsed into an integer")]

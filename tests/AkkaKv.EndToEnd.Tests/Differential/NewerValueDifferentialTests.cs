@@ -24,6 +24,7 @@ public sealed class NewerValueDifferentialTests
         ["SORT"] = SortGenerators.All,
         ["odd arguments"] = OddArgumentGenerators.Of(
             RedisVersion.Redis88, CommandGroup.List, CommandGroup.Set, CommandGroup.SortedSet, CommandGroup.Geo, CommandGroup.Bitmap, CommandGroup.HyperLogLog),
+        ["odd arguments of strings and hashes"] = OddArgumentGenerators.Of(RedisVersion.Redis88, CommandGroup.String, CommandGroup.Hash),
     };
 
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoGenerators.Valkey, .. SortedSetGenerators.Valkey, .. BitmapGenerators.Valkey];
