@@ -18,10 +18,10 @@ public sealed class RedisDirectivesTests : IDisposable
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
     ];
 
-    /// <summary>Values without a use that one of both refuses.</summary>
+    /// <summary>Values without a use that one of both refuses, and words that spell event classes of Redis 8.</summary>
     private static readonly HashSet<string> Odd =
     [
-        "dbfilename \"\"", "tls-replication yes",
+        "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",
     ];
 
     /// <summary>What is more than a parameter with a value, or spelled as few do it.</summary>

@@ -10,8 +10,10 @@ public sealed class DescribedKeysDifferentialTests
     private const int RequestsPerCommand = 40;
     private const int ArgumentsBeyondMinimumMax = 6;
 
-    /// <summary>When their last but one argument is the word before the keys, Redis tries once more in yet another way.</summary>
-    private static readonly string[] Excluded = ["migrate", "xreadgroup"];
+    /// <summary>
+    /// When the last but one argument of the first two is the word before the keys, Redis tries once more in yet another way. The others take more arguments than in Redis 7.0.
+    /// </summary>
+    private static readonly string[] Excluded = ["migrate", "xreadgroup", "zrank", "zrevrank"];
 
     private static readonly string[] Words =
     [
@@ -35,7 +37,7 @@ public sealed class DescribedKeysDifferentialTests
             }
         }
 
-        Assert.Empty(wrong);
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
 
     private static void Compare(TestNode node, RawConnection connection, RespValue row, Random random, List<string> wrong)

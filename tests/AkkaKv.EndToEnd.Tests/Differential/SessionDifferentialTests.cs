@@ -22,7 +22,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     /// <summary>The rows that no session executes, by their names or their command's, and why.</summary>
     private static readonly (string Reason, string[] Rows)[] NotDrawn =
     [
-        ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking"]),
+        ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking", "clusterscan", "trimslots"]),
         ("servers send them to each other", ["replconf", "client|routed"]),
         ("they write files, and the reply depends on a save that is still running", ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
         ("there are no modules", ["module|load", "module|loadex", "module|unload"]),

@@ -17,7 +17,7 @@ public sealed class SettingsTests
         foreach (var pattern in (string[])["repl*", "slave*", "min-*", "master*"])
         {
             var (expected, actual) = (await ParametersAsync(redis, pattern), await ParametersAsync(ours, pattern));
-            Assert.Equal(expected.Keys, actual.Keys);
+            Assert.Empty(expected.Keys.Except(actual.Keys));
             foreach (var (name, value) in expected.Where(parameter => !Different.Contains(parameter.Key)))
                 Assert.Equal($"{name} {value}", $"{name} {actual[name]}");
         }

@@ -24,6 +24,17 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
     [
         "HSET # a 1 b 2", "HEXPIRE # 9000 FIELDS 1 a", "HPEXPIRE # 9000000 FIELDS 1 b", "HEXPIREAT # 2000000000 FIELDS 1 a", "HPERSIST # FIELDS 2 a b",
         "HPEXPIREAT # 2000000000000 FIELDS 1 b", "HTTL # FIELDS 1 c", "HPTTL # FIELDS 1 c", "HEXPIRETIME # FIELDS 1 c", "HPEXPIRETIME # FIELDS 1 c",
+        "HSETEX # FNX EX 9000 FIELDS 1 d 4", "HGETEX # PERSIST FIELDS 2 a d", "HGETDEL # FIELDS 2 b d", "MSETEX 2 #1 1 #2 2 NX EX 9000", "SET #1 2 IFEQ 1 GET", "DIGEST #1",
+        "INCREX #2 BYINT 2 UBOUND 9", "DELEX #1 IFEQ 2", "DELIFEQ #2 4",
+    ];
+
+    /// <summary>The stream's first id lies in the future, so that automatic ids do not depend on the clock.</summary>
+    private static readonly string[] NewerStreamSetUp = ["XADD # 9000000000000-1 f v", "XCFGSET # IDMP-DURATION 86400", "XGROUP CREATE # g 0"];
+
+    private static readonly string[] NewerStreamCommands =
+    [
+        "XADD # IDMP p one * f v", "XADD # IDMPAUTO p * f w", "XIDMPRECORD # p two 9000000000000-2", "XADD # IDMP p two * f v", "XREADGROUP GROUP g c COUNT 2 STREAMS # >",
+        "XNACK # g FAIL IDS 1 9000000000000-1", "XACKDEL # g ACKED IDS 1 9000000000000-2", "XDELEX # DELREF IDS 1 9000000000000-3", "XRANGE # - +",
     ];
 
     private readonly CommandGenerator _commands = new(pool.Random.Next(), [
@@ -38,7 +49,8 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
         {
             0 => [Of($"RPUSH {key} {pool.Random.Next(9)}"), Of(pool.Pick($"SORT {key} DESC", $"SORT_RO {key} LIMIT 0 2", $"SORT {key} STORE {key}2"))],
             1 => [Of($"DUMP {Counter()}"), Restore($"{Tag()}restored")],
-            2 when options.HasNewerCommands => NewerCommands.Where(_ => pool.Chance(50)).Select(line => Of(line.Replace("#", $"{tag}fields", StringComparison.Ordinal))),
+            2 or 3 when options.HasNewerCommands => ForKey($"{tag}fields", NewerCommands.Where(_ => pool.Chance(50))),
+            4 when options.HasNewerCommands => ForKey($"{tag}idempotent", NewerStreamSetUp.Concat(NewerStreamCommands.Where(_ => pool.Chance(60)))),
             _ => Drawn(pool.Random.Next(1, 8), tag),
         };
     }
@@ -138,6 +150,8 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
             ? Of(["CLIENT REPLY SKIP", pool.Pick<string>(unanswered), .. reads])
             : Of(["CLIENT REPLY OFF", .. unanswered.Where(_ => pool.Chance(40)), "CLIENT REPLY ON"]);
     }
+
+    private static IEnumerable<SessionStep> ForKey(string key, IEnumerable<string> lines) => lines.Select(line => Of(line.Replace("#", key, StringComparison.Ordinal)));
 
     private static SessionStep Restore(string key) =>
         new([new Request([.. Request.Of("RESTORE", key, "0").Arguments, Convert.FromHexString("00C00A0900BE6D06895A28000A"), .. Request.Of("REPLACE").Arguments])]);
