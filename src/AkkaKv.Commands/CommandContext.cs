@@ -68,7 +68,10 @@ public sealed class CommandContext
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
     /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that server decides what has expired.</summary>
-    internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.IsImportSource && Settings.ImportMode);
+    internal bool IsReplicated => IsFromMaster || Session.Import is not null;
+
+    /// <summary>Whether another server decides what has expired: also for a tool in <c>import-mode</c>, whose commands are otherwise those of any client.</summary>
+    internal bool IgnoresExpiry => IsReplicated || (Session.IsImportSource && Settings.ImportMode);
 
     /// <summary>Whether the command runs inside EXEC.</summary>
     public bool IsInTransaction { get; internal set; }
@@ -330,7 +333,7 @@ public sealed class CommandContext
         }
 
         // Only the master decides that a key has expired. A replica hides it from its clients until the master's DEL arrives.
-        if (IsReplicated)
+        if (IgnoresExpiry)
         {
             return entry;
         }
@@ -347,7 +350,7 @@ public sealed class CommandContext
     /// <summary>A hash after some of its fields that have expired were removed, on a master; the rest is hidden by <see cref="HashLookup.ReadHash"/>.</summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
-        if (!MayDropFields || IsReplicated || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))
+        if (!MayDropFields || IgnoresExpiry || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))
         {
             return entry;
         }

@@ -37,6 +37,16 @@ public sealed class ImportModeTests : IDisposable
     }
 
     [Fact]
+    public void An_idempotent_entry_of_the_source_is_added_as_that_of_any_client()
+    {
+        string id = _source.Line("XADD s IDMP producer one * f v");
+
+        Assert.Equal(id, _source.Line("XADD s IDMP producer one * f v"));
+        Assert.Equal(1, _node.Do("XLEN", "s").Integer);
+        Assert.Single(_node.Propagated, command => command.StartsWith("XADD s ", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Expiry_goes_on_when_the_mode_ends()
     {
         _node.Line("CONFIG SET import-mode no");

@@ -8,7 +8,7 @@ internal static class HashLookup
 {
     /// <summary>Reads the hash of an entry. Clients do not see fields that have expired; the master's word is that they are there until it removes them.</summary>
     public static HashView ReadHash(this CommandContext context, Entry entry) =>
-        context.IsReplicated ? context.Database.ReadHash(entry) : context.Database.ReadHash(entry, context.NowMs);
+        context.IgnoresExpiry ? context.Database.ReadHash(entry) : context.Database.ReadHash(entry, context.NowMs);
 
     /// <summary>
     /// The hash at a key for a command that changes fields, the first at argument 2 and <paramref name="step"/> apart; it is created if it is missing, and the caller then
@@ -32,7 +32,7 @@ internal static class HashLookup
     /// </summary>
     public static Entry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, Entry entry, int first, int step)
     {
-        if (!entry.Exists || !entry.HasExpiringFields || context.IsReplicated || !context.MayExpire(key)
+        if (!entry.Exists || !entry.HasExpiringFields || context.IgnoresExpiry || !context.MayExpire(key)
             || context.Database.ReadHash(entry).CountExpired(context.NowMs) == 0)
         {
             return entry;

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Keys;
 internal static class ExpiryChange
 {
     /// <summary>Whether a time that a client gives means "now": on a replica, in a slot that is being imported, or while loading, it waits for the master's DEL instead.</summary>
-    public static bool IsAlreadyPast(CommandContext context, long expireAtMs) => expireAtMs <= context.NowMs && !context.IsReplicated && !context.Engine.Replication.IsReplica;
+    public static bool IsAlreadyPast(CommandContext context, long expireAtMs) => expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;
 
     /// <summary>Removes an existing key because its new expiry lies in the past; propagated as DEL or UNLINK.</summary>
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key)
