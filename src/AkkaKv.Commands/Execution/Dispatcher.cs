@@ -372,8 +372,16 @@ internal sealed class Dispatcher
     /// Redis 7.0 answers from the key that became ready. Redis 8.8 runs the command again, so the first of its keys that exists decides. A pop cannot wait a second
     /// time, because one of its keys has elements. A read of streams remembers ids, and is always left to its wait.
     /// </summary>
+    /// <remarks>Running it again includes the check of the user's rights, which may have changed during the wait.</remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
+        if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { MayEverything: false }
+            && _engine.FirstDenial(_context.Session, blocked.Row, _context.Args, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+        {
+            _context.Reply.Error(AclText.Bytes(denial.Error(blocked.Row)));
+            return true;
+        }
+
         if (!_engine.Settings.RepliesAsRedis8 || blocked.Wait.Type == DataType.Stream)
         {
             return blocked.Wait.Serve(_context, key);
