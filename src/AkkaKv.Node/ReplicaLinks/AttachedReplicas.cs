@@ -162,8 +162,8 @@ internal sealed class AttachedReplicas
             _context.Log.Warning(
                 "Replica {0} cannot be asked on its own port what it understands, and is taken for Redis {1}. If it is older, it silently loses {2}",
                 feed.Name,
-                feed.Dialect == Dialect.Current ? "8.8" : "7.4",
-                feed.Dialect == Dialect.Current ? "the idempotency state of streams and the effects of XNACK" : "the expiries of hash fields");
+                feed.Dialect == Dialect.Redis88 ? "8.8" : "7.4",
+                feed.Dialect == Dialect.Redis88 ? "the idempotency state of streams and the effects of XNACK" : "the expiries of hash fields");
         }
 
         Serve(replica, request.Asked, request.Offset);

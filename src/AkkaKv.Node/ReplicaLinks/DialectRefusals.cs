@@ -73,6 +73,8 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
     /// <summary>Hashes whose fields expire have an index. Streams have none, so only a snapshot finds them, and the one that it found is looked at.</summary>
     private NewerKey? FindObstacle(Dialect dialect, NewerKey? last)
     {
+        if (!dialect.Holds(ValueFeature.ValkeyLibrary) && NewerKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
+            return library;
         var store = context.Engine.Store;
         for (var index = 0; index < store.DatabaseCount; index++)
         {

@@ -33,7 +33,7 @@ internal static class ReplicaDialect
     };
 
     /// <summary>The dialect of a Redis that could not be asked.</summary>
-    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Current : Dialect.Redis74;
+    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
 
     /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
@@ -50,7 +50,7 @@ internal static class ReplicaDialect
     {
         (false, _) => Dialect.Redis70,
         (true, false) => Dialect.Redis74,
-        (true, true) => Dialect.Current,
+        (true, true) => Dialect.Redis88,
         _ => null,
     };
 

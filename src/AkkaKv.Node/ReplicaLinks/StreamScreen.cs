@@ -20,6 +20,7 @@ internal sealed class StreamScreen(Dialect dialect)
 
     private readonly byte[] _name = new byte[NameLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
+    private List<byte>? _libraries;
     private int _nameLength;
     private int _keyLength;
 
@@ -88,9 +89,25 @@ internal sealed class StreamScreen(Dialect dialect)
         else if (_index == PayloadIndex && _left == _length + LineEndLength && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)) && !dialect.Reads(content[0]))
             Stop(Dialects.FeatureOf(content[0]));
         _left -= taken;
+        if (_index > 1 && !dialect.Holds(ValueFeature.ValkeyLibrary) && Is("FUNCTION"u8))
+            ReadLibraries(content);
         if (_left == 0 && _index++ == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
             Stop(feature);
         return taken;
+    }
+
+    /// <summary>Collects an argument of FUNCTION LOAD or RESTORE, and judges it at its end.</summary>
+    private void ReadLibraries(ReadOnlySpan<byte> content)
+    {
+        (_libraries ??= []).AddRange(content);
+        if (_left > 0)
+            return;
+        byte[] argument = [.. _libraries];
+        _libraries = null;
+        List<byte[]> sources = [];
+        if (!DumpPayload.IsIntact(argument) || !FunctionPayload.TryRead(argument, sources))
+            sources = [argument];
+        Obstacle = NewerKey.OfLibraries(sources);
     }
 
     private ValueFeature FeatureOfCommand()

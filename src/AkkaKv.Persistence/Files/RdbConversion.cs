@@ -34,6 +34,8 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 return $"{source}: it holds data of the module {module}, which would be lost";
             if (FindObstacle(store, dialect) is { } obstacle)
                 return obstacle;
+            if (!dialect.Holds(ValueFeature.ValkeyLibrary) && NewerKey.OfLibraries(loader.FunctionLibraries) is { } library)
+                return library.Reason;
             var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, clock.UnixMs() / 1000, store.UsedMemory, Replication: null)
             {
                 FunctionLibraries = loader.FunctionLibraries,

@@ -8,8 +8,11 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>What the server that gets our data can hold, and in which forms it reads them.</summary>
 public enum Dialect
 {
-    /// <summary>Everything: this version, and Redis 8.8.</summary>
+    /// <summary>Everything: this version.</summary>
     Current,
+
+    /// <summary>Every key, but no library that is written for Valkey.</summary>
+    Redis88,
 
     /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4 to 8.6, and older releases of ours.</summary>
     Redis74,
@@ -32,19 +35,31 @@ public enum ValueFeature
 
     /// <summary>A stream's record of idempotent producers, its settings for that, or entries released by XNACK.</summary>
     StreamState,
+
+    /// <summary>Not of a value: a library of functions that registers them through Valkey's global <c>server</c>.</summary>
+    ValkeyLibrary,
 }
 
 /// <summary>A key that not every server can hold.</summary>
-/// <param name="Key">The key.</param>
+/// <param name="Key">The key, or the first line of a library.</param>
 /// <param name="Feature">What its value has.</param>
 public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
 
     /// <summary>The key and the reason, in one line of ASCII.</summary>
-    public string Reason => Feature == ValueFeature.FieldExpiry
-        ? $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9"
-        : $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv";
+    public string Reason => Feature switch
+    {
+        ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
+        ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} calls server.register_function, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
+        _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
+    };
+
+    /// <summary>The first library that Redis cannot load, or null. It goes by the text, so it misses a library that gives <c>server</c> another name.</summary>
+    public static NewerKey? OfLibraries(IEnumerable<byte[]> sources) => sources
+        .Where(source => source.AsSpan().IndexOf("server.register_function"u8) >= 0 && source.AsSpan().IndexOf("local server"u8) < 0)
+        .Select(source => new NewerKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
+        .FirstOrDefault();
 
     /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
     public static string Quote(ReadOnlySpan<byte> key)
@@ -69,7 +84,8 @@ public static class Dialects
     public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
     {
         ValueFeature.FieldExpiry => dialect != Dialect.Redis70,
-        ValueFeature.StreamState => dialect == Dialect.Current,
+        ValueFeature.StreamState => dialect is Dialect.Current or Dialect.Redis88,
+        ValueFeature.ValkeyLibrary => dialect is Dialect.Current or Dialect.Valkey9,
         _ => true,
     };
 

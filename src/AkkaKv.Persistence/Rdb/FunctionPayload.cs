@@ -29,6 +29,9 @@ public static class FunctionPayload
         return buffer.WrittenMemory;
     }
 
+    /// <summary>Whether an intact payload has the version that <see cref="Create"/> writes.</summary>
+    public static bool HasOwnVersion(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) == RdbWriter.FormatVersion;
+
     /// <summary>Reads the source texts of a payload that is intact (<see cref="DumpPayload.IsIntact"/>); false if something else is in it.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, List<byte[]> sources)
     {

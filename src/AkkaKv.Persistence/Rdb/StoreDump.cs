@@ -38,6 +38,8 @@ public sealed class StoreDump
         _values = new ValueWriter(_writer.Output);
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         _writer.Flush();
+        if (NewerKey.OfLibraries(preamble.FunctionLibraries) is { } library)
+            _newerKeys.Add(library);
     }
 
     /// <summary>True once the end of the RDB is written.</summary>

@@ -14,7 +14,7 @@ internal static class ConvertCommand
     {
         ["redis-7.0"] = Dialect.Redis70,
         ["redis-7.4"] = Dialect.Redis74,
-        ["redis-8.8"] = Dialect.Current,
+        ["redis-8.8"] = Dialect.Redis88,
         ["valkey-9"] = Dialect.Valkey9,
     };
 

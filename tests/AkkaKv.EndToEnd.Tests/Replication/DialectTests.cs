@@ -70,6 +70,21 @@ public sealed class DialectTests
         }
     }
 
+    [RequiresProgram(Peer.Redis88Server)]
+    public async Task A_library_for_Valkey_does_not_go_to_Redis()
+    {
+        await using var master = await InProcessNode.StartAsync();
+        using var client = new RawConnection(master.Port);
+        using var redis = new RealRedis(Peer.Redis88, "--replicaof", "127.0.0.1", $"{master.Port}");
+        Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
+
+        client.Ask("FUNCTION", "LOAD", "#!lua name=lib\nserver.register_function('f', function() end)");
+
+        await Eventually.TrueAsync("the end of the link", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
+        Assert.Contains("the library \"#!lua name=lib\" calls server.register_function", AskForSnapshot(master.Port, redis.Port));
+        Assert.False(redis.HasEnded);
+    }
+
     [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
     public async Task What_is_restored_reaches_a_Valkey_replica()
     {

@@ -63,7 +63,7 @@ public sealed class PeerDataTests
 
     [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
     [InlineData(Peer.Redis70Server, Dialect.Redis70)]
-    [InlineData(Peer.Redis88Server, Dialect.Current)]
+    [InlineData(Peer.Redis88Server, Dialect.Redis88)]
     [InlineData(Peer.ValkeyServer, Dialect.Valkey9)]
     public async Task They_load_our_files(string server, Dialect dialect)
     {

@@ -16,6 +16,7 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Redis70, "XCFGSET key IDMP-DURATION 5", ValueFeature.StreamState)]
     [InlineData(Dialect.Redis74, "XNACK key g FAIL IDS 1 1-1", ValueFeature.StreamState)]
     [InlineData(Dialect.Redis74, "RESTORE key 0 \u001bpayload", ValueFeature.StreamState)]
+    [InlineData(Dialect.Redis88, "FUNCTION LOAD REPLACE key\nserver.register_function()", ValueFeature.ValkeyLibrary)]
     [InlineData(Dialect.Valkey9, "XIDMPRECORD key p i 1-1", ValueFeature.StreamState)]
     [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0019payload", ValueFeature.FieldExpiry)]
     public void The_stream_ends_before_the_last_byte_of_an_unknown_command_however_it_is_cut(Dialect dialect, string command, ValueFeature feature)

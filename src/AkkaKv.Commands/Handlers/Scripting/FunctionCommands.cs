@@ -109,6 +109,16 @@ internal static class FunctionCommands
             return;
         }
 
+        // Redis and Valkey refuse payloads of each other's versions, and both read ours.
+        if (!FunctionPayload.HasOwnVersion(context.Args[2]))
+        {
+            context.PropagateInstead(context.Args.Count);
+            for (int i = 0; i < context.Args.Count; i++)
+            {
+                context.PropagateArgument(i == 2 ? FunctionPayload.Create(sources).Span : context.Args[i]);
+            }
+        }
+
         context.SignalChanged();
         context.Reply.Ok();
     }
