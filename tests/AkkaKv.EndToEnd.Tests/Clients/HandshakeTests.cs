@@ -107,7 +107,7 @@ public abstract class HandshakeTests(ISharedServer server)
         Assert.Contains("# Commandstats", replies[2].Text);
         Assert.True(replies[3].Items.Count > 20 && replies[3].Items.Count % 2 == 0);
         Assert.Contains("name=redis_exporter", replies[9].Text);
-        Assert.True(replies[10].Items.Single().IsNull);
+        Assert.Equal("commandlog", replies[10].Items.Single()[0].Text);
     }
 
     private static void AssertHello(RespValue reply, RespKind kind, int version)

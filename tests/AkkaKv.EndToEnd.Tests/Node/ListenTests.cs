@@ -41,7 +41,7 @@ public sealed class ListenTests : IDisposable
         Assert.Contains($" addr={SocketPath}:0 laddr={SocketPath}:0 ", client);
         Assert.Contains(" flags=U ", client);
         Assert.Equal("0", await CliAsync("CLIENT", "KILL", "ADDR", $"{SocketPath}:0"));
-        Assert.Equal($"unixsocket\n{SocketPath}\nunixsocketperm\n600", await CliAsync("CONFIG", "GET", "unixsocket*"));
+        Assert.Equal($"unixsocket\n{SocketPath}\nunixsocketperm\n600", await CliAsync("CONFIG", "GET", "unixsocket", "unixsocketperm"));
         Assert.Contains("tcp_port:0", await CliAsync("INFO", "server"));
 
         // What kill -9 leaves behind does not keep the next one from starting.
