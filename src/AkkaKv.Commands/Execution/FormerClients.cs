@@ -23,6 +23,7 @@ internal sealed class FormerClients(CommandEngine engine)
     private bool _handsOver;
     private long _changedAtMs;
     private long _looksUntilMs;
+    private long _lookedAtMs;
 
     /// <summary>Whose command changes the role just now: it is answered.</summary>
     public ClientSession? Ordering { get; set; }
@@ -49,7 +50,7 @@ internal sealed class FormerClients(CommandEngine engine)
 
         if (ends)
         {
-            _looksUntilMs = nowMs + OldNewsMs;
+            (_looksUntilMs, _lookedAtMs) = (nowMs + OldNewsMs, nowMs);
             if (_handsOver && engine.Cluster is null)
             {
                 engine.LateRequests.Begin(_looksUntilMs);
@@ -68,7 +69,8 @@ internal sealed class FormerClients(CommandEngine engine)
         engine.LateRequests.Cron(nowMs);
         if (nowMs < _looksUntilMs && !_wasMaster)
         {
-            Disconnect(session => session.WantedMaster || (session.IsFormer && engine.Cluster is null && nowMs - session.LastInteractionMs >= IdleMs));
+            long idleSinceMs = TakeIdleLimit(nowMs);
+            Disconnect(session => session.WantedMaster || (session.IsFormer && engine.Cluster is null && session.LastInteractionMs <= idleSinceMs));
         }
         else if (_hasFormer)
         {
@@ -80,6 +82,21 @@ internal sealed class FormerClients(CommandEngine engine)
     /// <summary>Whether a client has come since this server became the master, leaves by itself since it is none, or is told the way by MOVED.</summary>
     public bool KnowsRole(ClientSession session) => session.IsFormer || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
+
+    /// <summary>
+    /// The time since which a client must have been silent to count as idle. It must look idle twice: after a stall of this process every client seems idle, while its request waits in the socket.
+    /// </summary>
+    private long TakeIdleLimit(long nowMs)
+    {
+        if (nowMs - _lookedAtMs < IdleMs / 2)
+        {
+            return long.MinValue;
+        }
+
+        long limitMs = _lookedAtMs - (IdleMs / 2);
+        _lookedAtMs = nowMs;
+        return limitMs;
+    }
 
     private void Disconnect(Func<ClientSession, bool> isChosen)
     {

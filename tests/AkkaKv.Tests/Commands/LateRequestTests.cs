@@ -55,6 +55,20 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
+    public void A_stall_of_the_server_does_not_make_its_clients_idle()
+    {
+        TestClient busy = _node.Connect();
+        HandOver();
+
+        _node.Advance(500);
+        _node.Advance(1);
+
+        Assert.Null(busy.CloseReason);
+        Assert.Empty(busy.DoMany("DEL", "job"));
+        Assert.Equal(["DEL job"], Requests(Assert.Single(_passedOn).Request));
+    }
+
+    [Fact]
     public void Clients_of_the_master_go_on_through_it_until_they_are_idle()
     {
         TestClient busy = _node.Connect();
