@@ -44,6 +44,7 @@ public sealed class RedisDirectivesTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [RequiresProgram("redis-server")]
+    [Trait(Suites.Name, Suites.Long)]
     public async Task A_parameter_takes_the_values_that_it_takes_in_redis_server()
     {
         var differences = new List<string>();

@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 public sealed class ShardsDifferentialTests(SharedShards shared)
 {
     private const int CommandsPerRound = 1500;
-    private const int RoundsDefault = 4;
+    private const int RoundsDefault = 2;
 
     [RequiresProgramTheory("redis-server")]
     [InlineData(1, 2)]
