@@ -2,6 +2,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Protocol;
 
+/// <remarks>The pool belongs to the process, so a test that ran beside these could take the released array.</remarks>
+[Collection(AllocationCollection.Name)]
 public sealed class LargeArraysTests
 {
     private const int Length = 1024 * 1024;
