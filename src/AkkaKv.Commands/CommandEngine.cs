@@ -27,6 +27,7 @@ public sealed class CommandEngine : IDisposable
     private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
 
     private readonly Dispatcher _dispatcher;
+    private readonly CommandRunner _runner;
     private readonly LookAhead _lookAhead;
     private bool _executing;
 
@@ -68,8 +69,9 @@ public sealed class CommandEngine : IDisposable
         Defragmentation = new Defragmentation(this);
         ExecRow = Table.Find("exec"u8)!;
         PingRow = Table.Find("ping"u8)!;
-        _dispatcher = new Dispatcher(this);
-        Scripts = new ScriptEngine(this, _dispatcher);
+        _runner = new CommandRunner(this);
+        _dispatcher = new Dispatcher(this, _runner);
+        Scripts = new ScriptEngine(this, _runner);
         Waiting = new WaitingSessions(this);
         FormerClients = new FormerClients(this);
         LateRequests = new LateRequests(this);
@@ -310,7 +312,7 @@ public sealed class CommandEngine : IDisposable
             Upkeep.NoteRequest();
             SetEntryClock(nowMs);
             session.BeginReply();
-            _dispatcher.Begin(follows);
+            _runner.Begin(follows);
             long replied = session.Output.Length;
             ExecutionResult result = _dispatcher.Dispatch(session, request, nowMs);
             SessionTraffic traffic = session.Traffic;
@@ -321,7 +323,7 @@ public sealed class CommandEngine : IDisposable
             if (AwaitedKeys.HasReady)
             {
                 // Time stands still inside a transaction or script. A key that expired meanwhile must not serve a waiting client.
-                ServeAwaitedKeys(nowMs + _dispatcher.ElapsedMs);
+                ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 
             Expiry.OfReplica.EndCommand();
@@ -387,7 +389,7 @@ public sealed class CommandEngine : IDisposable
     {
         session.Blocked = state;
         Waiting.Add(session);
-        _dispatcher.HasBlocked = true;
+        _runner.HasBlocked = true;
     }
 
     /// <summary>Ends a wait: the reply has been written to the session's output. Its host hears of it when the running command is done.</summary>
@@ -408,14 +410,14 @@ public sealed class CommandEngine : IDisposable
     internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 
     /// <summary>Runs the queued commands; what they propagate belongs together.</summary>
-    internal void RunTransaction(Transaction transaction) => _dispatcher.RunTransaction(transaction);
+    internal void RunTransaction(Transaction transaction) => _runner.RunTransaction(transaction);
 
     /// <summary>Serves the sessions that wait for keys which became ready, in the order of both.</summary>
     internal void ServeAwaitedKeys(long nowMs)
     {
         while (AwaitedKeys.TryTakeReady(out AwaitedKey awaited))
         {
-            _dispatcher.Serve(awaited, nowMs);
+            _runner.Serve(awaited, nowMs);
         }
     }
 

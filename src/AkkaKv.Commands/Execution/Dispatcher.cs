@@ -1,70 +1,16 @@
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
-using AkkaKv.Commands.Tracking;
-using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The way of one request: finds the command, asks the gates, holds it back, queues or runs it, and has propagated what it changed.</summary>
-internal sealed class Dispatcher
+/// <summary>Decides what happens to a request: finds its command, asks the gates, and rejects it, holds it back, queues it or has it run.</summary>
+internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
 {
-    private readonly CommandEngine _engine;
-    private readonly CommandRow _execRow;
-    private readonly Propagation _propagation;
-    private readonly ServerStatistics _statistics;
-    private readonly CallRecorder _calls;
-    private readonly CommandContext _context;
-    private readonly Gates _gates;
-    private readonly Rejections _rejections;
-    private int _errorsSeen;
-    private long _endedAt;
-    private long _lastNanoseconds;
-    private bool _beginsAtLastEnd;
-    private bool _scriptBeganGroup;
-
-    public Dispatcher(CommandEngine engine)
-    {
-        _engine = engine;
-        _execRow = engine.ExecRow;
-        _propagation = engine.Propagation;
-        _statistics = engine.Statistics;
-        _calls = engine.Calls;
-        _context = new CommandContext(engine);
-        _rejections = new Rejections(engine);
-        _gates = new Gates(engine);
-    }
-
-    /// <summary>Whether the running command has left its session waiting.</summary>
-    public bool HasBlocked { get; set; }
-
-    /// <summary>The error that the running command answers was counted when a command of its script failed.</summary>
-    public bool ErrorIsCounted { get; set; }
-
-    /// <summary>The request that is running.</summary>
-    public Arguments RunningRequest => _context.Args;
-
-    /// <summary>The command that is running.</summary>
-    public CommandRow RunningRow => _context.Row;
-
-    /// <summary>How long the last request ran, with its transaction or script.</summary>
-    public long ElapsedMs => _lastNanoseconds / 1_000_000;
-
-    /// <summary>A request comes; if it <paramref name="follows"/> directly, its time begins where that of the last command before it ended.</summary>
-    public void Begin(bool follows)
-    {
-        if (!follows)
-        {
-            _endedAt = 0;
-        }
-
-        _beginsAtLastEnd = _endedAt != 0;
-        _lastNanoseconds = 0;
-    }
+    private readonly CommandEngine _engine = engine;
+    private readonly CommandRunner _runner = runner;
+    private readonly Rejections _rejections = new(engine);
+    private readonly Gates _gates = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
     public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
@@ -136,7 +82,7 @@ internal sealed class Dispatcher
             }
 
             _engine.LateRequests.PassOn(session, request);
-            HasBlocked = false;
+            _runner.HasBlocked = false;
             return ExecutionResult.Blocked;
         }
 
@@ -145,42 +91,7 @@ internal sealed class Dispatcher
             return ExecutionResult.Continue;
         }
 
-        _context.Session = session;
-        _context.Args = request;
-        _context.NowMs = nowMs;
-        _context.Database = _engine.Store[session.DatabaseIndex];
-        HasBlocked = false;
-        _engine.Tracking.Current = session;
-        if (row == _execRow || session is { Router: not null, IsSubscribed: true })
-        {
-            CallWithMessagesBehind(session, row);
-        }
-        else
-        {
-            Call(row);
-        }
-
-        _engine.MoveMarks.Executed(session, row);
-        if (session.IsClosing)
-        {
-            return ExecutionResult.Close;
-        }
-
-        return HasBlocked ? ExecutionResult.Blocked : ExecutionResult.Continue;
-    }
-
-    /// <summary>A message inside an array would count as an element. A router would then give later requests the wrong replies.</summary>
-    private void CallWithMessagesBehind(ClientSession session, CommandRow row)
-    {
-        _engine.PubSub.BeginReply(session);
-        try
-        {
-            Call(row);
-        }
-        finally
-        {
-            _engine.PubSub.EndReply();
-        }
+        return _runner.Execute(session, row, request, nowMs);
     }
 
     /// <summary>Between MULTI and EXEC commands are kept for later; false where there is no transaction, or the command is about it.</summary>
@@ -200,84 +111,8 @@ internal sealed class Dispatcher
     {
         _engine.Block(session, request);
         session.PostponeReply();
-        HasBlocked = false;
+        _runner.HasBlocked = false;
         return ExecutionResult.Blocked;
-    }
-
-    /// <summary>Runs the queued commands of a transaction, from inside EXEC; what they propagate belongs together.</summary>
-    public void RunTransaction(Transaction transaction)
-    {
-        _context.IsInTransaction = true;
-        _propagation.BeginGroup();
-        try
-        {
-            foreach (QueuedCommand queued in transaction.Commands)
-            {
-                _context.Args = queued.Arguments.View;
-                if (IsStillAllowed(queued))
-                {
-                    Call(queued.Row);
-                }
-            }
-        }
-        finally
-        {
-            // Even when a command fails by a defect of ours: what the others did is in the store, and the next request of anybody is no part of this transaction.
-            _propagation.EndGroup();
-            _propagation.Suppress();
-            _context.IsInTransaction = false;
-        }
-    }
-
-    /// <summary>Whether what was allowed when it was queued is so still; answers if not.</summary>
-    private bool IsStillAllowed(QueuedCommand queued)
-    {
-        ClientSession session = _context.Session;
-        if (session.Account is null or { MayEverything: true } || session.Kind == SessionKind.Master)
-        {
-            return true;
-        }
-
-        AclDenial denial = _engine.FirstDenial(session, queued.Row, queued.Arguments.View, AclOrigin.Transaction);
-        if (!denial.IsAllowed)
-        {
-            session.Reply.Error(denial.ErrorInExec());
-            _statistics.RecordError(session.Reply.LastErrorCode);
-        }
-
-        return denial.IsAllowed;
-    }
-
-    /// <summary>From here on the running command's script calls commands; what they propagate belongs together.</summary>
-    public void BeginScript()
-    {
-        _context.IsInScript = true;
-        _scriptBeganGroup = _propagation.BeginGroup();
-    }
-
-    /// <summary>The script is over. It is not propagated itself, only what its commands did.</summary>
-    public void EndScript()
-    {
-        _context.IsInScript = false;
-        _propagation.IsSuspended = false;
-        if (_scriptBeganGroup)
-        {
-            _propagation.EndGroup();
-        }
-
-        _propagation.Suppress();
-    }
-
-    /// <summary>Runs a command that a script calls, on the session of scripts.</summary>
-    public void CallFromScript(ClientSession session, CommandRow row, in Arguments request)
-    {
-        CallNested(session, row, request);
-
-        // As in Redis, a script that reads anything has read all keys that it was given.
-        if (_context.Session.Tracking is { RemembersReads: true } && row.Has(CommandFlags.ReadOnly))
-        {
-            _engine.Tracking.RememberKeys(_context.Session, _context.Row, _context.Args);
-        }
     }
 
     /// <summary>Executes a request of another client while a script has run for so long that its end cannot be waited for.</summary>
@@ -313,7 +148,7 @@ internal sealed class Dispatcher
         }
 
         int errors = session.Reply.ErrorCount;
-        CallNested(session, row, request);
+        _runner.CallNested(session, row, request);
         if (row.Name == "shutdown" && session.Reply.ErrorCount == errors)
         {
             // Nothing of what the script has begun is going to be kept.
@@ -321,74 +156,6 @@ internal sealed class Dispatcher
         }
 
         return session.IsClosing ? ExecutionResult.Close : ExecutionResult.Continue;
-    }
-
-    /// <summary>
-    /// A key that sessions wait for has changed: whoever came first gets what it waits for, then the next, as long as there is something. What that changes is propagated
-    /// for each of them by itself.
-    /// </summary>
-    public void Serve(AwaitedKey awaited, long nowMs)
-    {
-        _context.NowMs = nowMs;
-        _context.Database = _engine.Store[awaited.DatabaseIndex];
-        _engine.Tracking.EndReply();
-        for (LinkedListNode<ClientSession>? place = awaited.Queue.First, next; place is not null; place = next)
-        {
-            next = place.Next;
-            ClientSession session = place.Value;
-            var blocked = (BlockedOnKeys)session.Blocked!;
-            _context.Session = session;
-            _context.Row = blocked.Row;
-            _context.Args = blocked.Request.View;
-            _context.Changes = 0;
-            _context.MayDropFields = true;
-            _engine.Tracking.Current = session;
-            _propagation.BeginCommand();
-            _errorsSeen = session.Reply.ErrorCount;
-            long replied = session.Output.Length;
-            long started = _engine.Server.TimestampNanoseconds;
-            Entry entry = _context.LookupQuiet(awaited.Key);
-            bool ended = entry.Exists && entry.Type == blocked.Wait.Type
-                ? ServeFrom(blocked, awaited.Key)
-                : blocked.Wait.HearsOfLoss && blocked.Wait.Lose(_context, awaited.Key);
-            _engine.Tracking.EndReply();
-            long nanoseconds = _engine.Server.TimestampNanoseconds - started;
-            _propagation.Changes += _context.Changes;
-            _propagation.EndCommand(blocked.Row, _context.Args, awaited.DatabaseIndex, changed: false);
-            if (!ended)
-            {
-                continue;
-            }
-
-            session.WriteOffset = _engine.Replication.Offset;
-            bool failed = RecordErrors(session.Reply);
-            ObserveLatency(blocked.Row, nanoseconds);
-            _calls.EndedWait(session, blocked, nanoseconds, session.Output.Length - replied, failed, nowMs);
-            _engine.Unblock(session);
-        }
-    }
-
-    /// <summary>
-    /// Redis 7.0 answers from the key that became ready. Redis 8.8 runs the command again, so the first of its keys that exists decides. A pop cannot wait a second
-    /// time, because one of its keys has elements. A read of streams remembers ids, and is always left to its wait.
-    /// </summary>
-    /// <remarks>Running it again includes the check of the user's rights, which may have changed during the wait.</remarks>
-    private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
-    {
-        if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { MayEverything: false }
-            && _engine.FirstDenial(_context.Session, blocked.Row, _context.Args, AclOrigin.TopLevel) is { IsAllowed: false } denial)
-        {
-            _context.Reply.Error(AclText.Bytes(denial.Error(blocked.Row)));
-            return true;
-        }
-
-        if (!_engine.Settings.RepliesAsRedis8 || blocked.Wait.Type == DataType.Stream)
-        {
-            return blocked.Wait.Serve(_context, key);
-        }
-
-        blocked.Row.Handler!(_context);
-        return true;
     }
 
     private static bool IsWithoutSaving(in Arguments request)
@@ -402,203 +169,5 @@ internal sealed class Dispatcher
         }
 
         return false;
-    }
-
-    /// <summary>Runs a command inside another one, which then goes on as if nothing had happened.</summary>
-    private void CallNested(ClientSession session, CommandRow row, in Arguments request)
-    {
-        CommandContext context = _context;
-        (ClientSession Session, CommandRow Row, Arguments Args, Database Database, long Changes, int Errors, bool IsInTransaction, bool HasBlocked) outer =
-            (context.Session, context.Row, context.Args, context.Database, context.Changes, _errorsSeen, context.IsInTransaction, HasBlocked);
-        try
-        {
-            context.Session = session;
-            context.Args = request;
-            context.Database = _engine.Store[session.DatabaseIndex];
-            Call(row);
-        }
-        finally
-        {
-            context.Session = outer.Session;
-            context.Row = outer.Row;
-            context.Args = outer.Args;
-            context.Database = outer.Database;
-            context.Changes = outer.Changes;
-            context.IsInTransaction = outer.IsInTransaction;
-            _errorsSeen = outer.Errors;
-            HasBlocked = outer.HasBlocked;
-        }
-    }
-
-    /// <summary>
-    /// Runs a handler. Where the system gives no memory for what it wants to store, the store is as whole as before, and the client hears of it instead
-    /// of everybody.
-    /// </summary>
-    private void Run(CommandRow row)
-    {
-        OutputBuffer output = _context.Reply.Output;
-        long replied = output.Length;
-        long usedBefore = _engine.Store.UsedMemory;
-        try
-        {
-            row.Handler!(_context);
-        }
-        catch (OutOfMemoryException)
-        {
-            RemoveEmptyValues(row);
-            if (MayHaveChanged(row, usedBefore))
-            {
-                _propagation.Suppress();
-                _engine.Replication.Diverged();
-            }
-
-            output.Truncate(replied);
-            _context.Reply.Error(ErrorText.NoMemory);
-        }
-        catch
-        {
-            // A defect of ours. Its client will be disconnected; others must get neither half a command nor a stream without what it may have done.
-            if (_propagation.Abandon() || MayHaveChanged(row, usedBefore))
-            {
-                _engine.Replication.Diverged();
-            }
-
-            throw;
-        }
-    }
-
-    /// <summary>
-    /// Whether a command that got no memory may have changed something before. One with as few arguments as it can have adds one element, which is stored or
-    /// not; one with more may have stored some of them. A replica must execute whatever its master did.
-    /// </summary>
-    private bool MayHaveChanged(CommandRow row, long usedBefore) =>
-        row.Has(CommandFlags.Write)
-        && (_context.Changes > 0
-            || _context.Session.Kind == SessionKind.Master
-            || _context.Args.Count > Math.Abs(row.Arity)
-            || _engine.Store.UsedMemory != usedBefore);
-
-    /// <summary>A command creates a value before it fills it: one that got no memory for its first element must not leave an empty one.</summary>
-    private void RemoveEmptyValues(CommandRow row)
-    {
-        CommandContext context = _context;
-        var keys = new List<(int Position, KeySpec Spec)>();
-        KeyExtraction.TryFind(row, context.Args, keys);
-        foreach ((int position, _) in keys)
-        {
-            Entry entry = context.Database.Find(context.Args[position]);
-            if (entry.Exists && ValueTypes.Of(entry.Type).HoldsNothing(context.Database, entry))
-            {
-                context.Database.Remove(context.Args[position]);
-            }
-        }
-    }
-
-    private void Call(CommandRow row)
-    {
-        CommandContext context = _context;
-        ClientSession session = context.Session;
-        ReplyWriter reply = session.Reply;
-        Database database = context.Database;
-        Arguments request = context.Args;
-        long changesBefore = context.Changes;
-        long replied = reply.Output.Length;
-        _errorsSeen = reply.ErrorCount;
-        context.Row = row;
-        session.HasTouchedData |= row.IsAboutData;
-        session.HasRunDataCommand |= row.IsDataCommand;
-        session.Effects |= RepeatableCommands.EffectsOf(row, request, context.IsInTransaction);
-        context.Changes = 0;
-        context.MayDropFields = true;
-        bool isWatched = _engine.Monitors.Any;
-        if (isWatched && row.Has(CommandFlags.RunsScript))
-        {
-            // Before the commands that it calls; any other is shown when it is done, EXEC behind its transaction.
-            _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
-        }
-
-        _propagation.BeginCommand();
-        long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
-        _beginsAtLastEnd = false;
-        Run(row);
-        if (isWatched && !row.Has(CommandFlags.RunsScript))
-        {
-            _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
-        }
-
-        _endedAt = _engine.Server.TimestampNanoseconds;
-        long nanoseconds = _endedAt - started;
-        _lastNanoseconds = nanoseconds;
-        long changes = context.Changes;
-        if (row != _execRow)
-        {
-            _propagation.Changes += changes;
-        }
-
-        if (session.Import is not null && changes > 0)
-        {
-            _engine.MoveMarks.Send();
-        }
-
-        _propagation.EndCommand(row, request, database.Index, changes > 0);
-        context.Changes = changesBefore + changes;
-        session.WriteOffset = _engine.Replication.Offset;
-
-        if (_engine.Settings.SlotMetrics != SlotMetrics.None)
-        {
-            _engine.Slots.Usage.Count(context, row, request, nanoseconds, reply.Output.Length - replied);
-        }
-
-        if (session.Tracking is { } tracking)
-        {
-            TrackReads(session, tracking, row, request);
-        }
-
-        // The errors of a transaction's commands are theirs, not those of EXEC.
-        bool failed = RecordErrors(reply);
-        ObserveLatency(row, nanoseconds);
-        if (session.Blocked is BlockedOnKeys wait)
-        {
-            _calls.BeganWait(wait, nanoseconds);
-            return;
-        }
-
-        var cost = new CallCost(nanoseconds, context.IsInScript ? 0 : CallCost.SizeOf(request), Math.Max(0, reply.Output.Length - replied));
-        _calls.Ran(session, row, request, cost, failed, context.NowMs);
-    }
-
-    /// <summary>Counts the error that the command answered, if it did; returns that.</summary>
-    private bool RecordErrors(ReplyWriter reply)
-    {
-        if (reply.ErrorCount == _errorsSeen)
-        {
-            return false;
-        }
-
-        if (!ErrorIsCounted)
-        {
-            _statistics.RecordError(reply.LastErrorCode);
-        }
-
-        ErrorIsCounted = false;
-        _errorsSeen = reply.ErrorCount;
-        return true;
-    }
-
-    private void ObserveLatency(CommandRow row, long nanoseconds) =>
-        _engine.ObserveLatency(row.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, nanoseconds, _context.NowMs);
-
-    /// <summary>Remembers the keys that the command has read, for the connection's cache. CLIENT CACHING holds for one command, or for the transaction it stands in.</summary>
-    private void TrackReads(ClientSession session, SessionTracking tracking, CommandRow row, in Arguments request)
-    {
-        if (tracking.RemembersReads && row.Has(CommandFlags.ReadOnly) && !row.Has(CommandFlags.RunsScript))
-        {
-            _engine.Tracking.RememberKeys(session, row, request);
-        }
-
-        if (!_context.IsInTransaction && session.Transaction is null && row.Parent?.Name != "client")
-        {
-            tracking.IsCachingGiven = false;
-        }
     }
 }

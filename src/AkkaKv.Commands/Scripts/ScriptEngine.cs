@@ -10,13 +10,13 @@ namespace AkkaKv.Commands.Scripts;
 internal sealed class ScriptEngine : IDisposable
 {
     private readonly CommandEngine _engine;
-    private readonly Dispatcher _dispatcher;
+    private readonly CommandRunner _runner;
 
-    public ScriptEngine(CommandEngine engine, Dispatcher dispatcher)
+    public ScriptEngine(CommandEngine engine, CommandRunner runner)
     {
         _engine = engine;
-        _dispatcher = dispatcher;
-        Running = new ScriptRun(engine, dispatcher);
+        _runner = runner;
+        Running = new ScriptRun(engine, runner);
         Cache = new ScriptCache(Running, engine.Settings);
         Functions = new FunctionLibraries(Running, engine.Settings);
         Shared = new SharedScripts(engine);
@@ -82,7 +82,7 @@ internal sealed class ScriptEngine : IDisposable
         {
             Arguments request = context.Args;
             bool isWatched = mayTakeLong && _engine.Settings.BusyReplyThresholdMs > 0;
-            _dispatcher.BeginScript();
+            _runner.BeginScript();
             ScriptResult result;
             try
             {
@@ -92,12 +92,12 @@ internal sealed class ScriptEngine : IDisposable
             }
             finally
             {
-                _dispatcher.EndScript();
+                _runner.EndScript();
             }
 
             if (result.Error is null)
             {
-                _dispatcher.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
+                _runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
             }
             else
             {
@@ -181,7 +181,7 @@ internal sealed class ScriptEngine : IDisposable
         context.Reply.Error(result.Source is null ? result.Error! : $"{result.Error} script: {name}, on {result.Source}:{result.Line}.");
         if (result.IsCounted)
         {
-            _dispatcher.ErrorIsCounted = true;
+            _runner.ErrorIsCounted = true;
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     private const int ReplicateToReplicas = 2;
 
     private readonly CommandEngine _engine;
-    private readonly Dispatcher _dispatcher;
+    private readonly CommandRunner _runner;
     private readonly long _createdNanoseconds;
     private ClientSession? _session;
     private ScriptFlags _flags;
@@ -34,10 +34,10 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>In a cluster: the slot of the keys that it has used last; -1 while it has none.</summary>
     private int _slot;
 
-    public ScriptRun(CommandEngine engine, Dispatcher dispatcher)
+    public ScriptRun(CommandEngine engine, CommandRunner runner)
     {
         _engine = engine;
-        _dispatcher = dispatcher;
+        _runner = runner;
         _slots = new SlotCheck(engine);
         _createdNanoseconds = engine.Server.TimestampNanoseconds;
     }
@@ -99,7 +99,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         session.Reply.RespVersion = 2;
         session.Reply.Muted = false;
         session.Reply.ShortestDoubles = ShortestDoubles;
-        _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _dispatcher.RunningRow, _dispatcher.RunningRequest) : -1;
+        _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _runner.RunningRow, _runner.RunningRequest) : -1;
         Start();
     }
 
@@ -145,7 +145,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         else
         {
             HasWritten |= row!.Has(CommandFlags.Write);
-            _dispatcher.CallFromScript(session, row, request);
+            _runner.CallFromScript(session, row, request);
         }
 
         if (output.IsEmpty)
@@ -191,7 +191,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             if (!IsBusy)
             {
                 IsBusy = true;
-                _request = new OwnedArguments(_dispatcher.RunningRequest);
+                _request = new OwnedArguments(_runner.RunningRequest);
                 _engine.Server.Log(3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
             }
 
