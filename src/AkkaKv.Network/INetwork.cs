@@ -27,10 +27,11 @@ public interface INetwork
     /// <summary>Opens a Unix socket.</summary>
     /// <param name="path">Its file.</param>
     /// <param name="permissions">The file's permissions; none: those of any new file.</param>
+    /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
     /// <exception cref="UnixSocketException">The file cannot be created, or another program listens there.</exception>
-    IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted);
+    IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted);
 
     /// <summary>Finds out whether two names or addresses have an address in common.</summary>
     /// <param name="a">One host.</param>

@@ -27,8 +27,8 @@ public sealed class SystemNetwork : INetwork
         Listeners.Open(hosts, port, tlsPort, backlog, tls, (socket, portTls) => accepted(SystemSocket.Accepted(socket, portTls)));
 
     /// <inheritdoc/>
-    public IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted) =>
-        new UnixAcceptor(path, permissions, backlog, socket => accepted(SystemSocket.Accepted(socket, null)));
+    public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
+        new UnixAcceptor(path, permissions, group, backlog, socket => accepted(SystemSocket.Accepted(socket, null)));
 
     /// <inheritdoc/>
     public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => Report(() => Addresses.AreSameHost(a, b, retryFor), done);

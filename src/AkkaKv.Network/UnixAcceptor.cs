@@ -14,10 +14,11 @@ internal sealed class UnixAcceptor : IListener
     /// <summary>Makes the file and listens; accepting begins with <see cref="Start"/>. The file of a process that has ended without removing it is replaced.</summary>
     /// <param name="path">The file.</param>
     /// <param name="permissions">Who may connect: whoever may write the file. None: as the system gives them to a new file (umask).</param>
+    /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
     /// <param name="backlog">Connections not yet accepted that the system keeps.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
     /// <exception cref="UnixSocketException">The file cannot be made, or somebody listens there.</exception>
-    public UnixAcceptor(string path, UnixFileMode permissions, int backlog, Action<Socket> accepted)
+    public UnixAcceptor(string path, UnixFileMode permissions, string group, int backlog, Action<Socket> accepted)
     {
         _accepted = accepted;
         var endPoint = EndPointOf(path);
@@ -30,6 +31,8 @@ internal sealed class UnixAcceptor : IListener
             _listener.Bind(endPoint);
 
             // Before anybody can connect.
+            if (group.Length > 0)
+                FileGroup.Set(path, group);
             if (permissions != UnixFileMode.None && !OperatingSystem.IsWindows())
                 File.SetUnixFileMode(path, permissions);
             _listener.Listen(backlog);

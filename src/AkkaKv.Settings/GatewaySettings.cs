@@ -55,7 +55,7 @@ public sealed record GatewaySettings
     internal static GatewaySettings Read(SettingsReader reader)
     {
         const string At = "akkakv.gateway";
-        var (unixSocket, permissions) = (reader.Get(Setting.UnixSocket), (UnixFileMode)reader.Get(Setting.UnixSocketPermissions));
+        var (unixSocket, permissions, group) = (reader.Get(Setting.UnixSocket), (UnixFileMode)reader.Get(Setting.UnixSocketPermissions), reader.Get(Setting.UnixSocketGroup));
         reader.ReadRowsThrough(Setting.TlsPort);
         var (announceHost, announcePort) = (reader.Text($"{At}.announce-host"), reader.Port($"{At}.announce-port", allowZero: true));
         reader.ReadRowsThrough(Setting.AclFile);
@@ -68,7 +68,7 @@ public sealed record GatewaySettings
             Host = reader.Get(Setting.Bind),
             Port = reader.Get(Setting.Port),
             TlsPort = reader.Get(Setting.TlsPort),
-            UnixSocket = unixSocket.Length == 0 ? null : new UnixSocketSettings(unixSocket, permissions),
+            UnixSocket = unixSocket.Length == 0 ? null : new UnixSocketSettings(unixSocket, permissions) { Group = group },
             AnnounceHost = announceHost,
             AnnouncePort = announcePort,
             UserLines = users,

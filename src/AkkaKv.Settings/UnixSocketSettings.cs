@@ -1,6 +1,10 @@
 namespace AkkaKv.Settings;
 
-/// <summary>The Unix socket of a data node: <c>akkakv.gateway.unix-socket</c> and <c>unix-socket-permissions</c>.</summary>
+/// <summary>The Unix socket of a data node: <c>akkakv.gateway.unix-socket</c>, <c>unix-socket-permissions</c> and <c>unix-socket-group</c>.</summary>
 /// <param name="Path">The file, as written in the settings.</param>
 /// <param name="Permissions">The file's; none: as umask gives them.</param>
-public sealed record UnixSocketSettings(string Path, UnixFileMode Permissions);
+public sealed record UnixSocketSettings(string Path, UnixFileMode Permissions)
+{
+    /// <summary>The file's group, by name or number; empty: that of any new file.</summary>
+    public string Group { get; init; } = "";
+}

@@ -77,7 +77,6 @@ internal static class LaterParametersWithoutEffect
         // Who may connect, and what scripts may call.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
         Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", OneValue | Strict),
-        Row("unixsocketgroup", AnyText, "", Fixed | OneValue | Strict),
     ];
 
     /// <summary>-1 means no limit.</summary>

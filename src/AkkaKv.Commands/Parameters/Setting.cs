@@ -24,6 +24,7 @@ public static class Setting
     public static readonly Setting<int> Port = Row("port", PortNumber, 6379, "akkakv.gateway.port", Fixed);
     public static readonly Setting<string> UnixSocket = Row("unixsocket", AnyText, "", "akkakv.gateway.unix-socket", Fixed);
     public static readonly Setting<int> UnixSocketPermissions = Row("unixsocketperm", Permissions, 0, "akkakv.gateway.unix-socket-permissions", Fixed);
+    public static readonly Setting<string> UnixSocketGroup = Row("unixsocketgroup", AnyText, "", "akkakv.gateway.unix-socket-group", Fixed);
     public static readonly Setting<TimeSpan> IdleTimeout =
         Row("timeout", Seconds(0), s => TimeSpan.FromSeconds(s.IdleTimeoutSeconds), (s, v) => s.IdleTimeoutSeconds = (int)v.TotalSeconds, "akkakv.gateway.idle-timeout");
     public static readonly Setting<TimeSpan> TcpKeepalive =

@@ -29,7 +29,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
             if (settings.HasTcpPort)
                 _tcp = network.Listen(settings.Host, settings.Port, settings.TlsPort, inForce.Get(Setting.TcpBacklog), tls, OnAccepted);
             if (settings.UnixSocket is { } unix)
-                _unix = network.ListenUnix(unix.Path, unix.Permissions, inForce.Get(Setting.TcpBacklog), OnAccepted);
+                _unix = network.ListenUnix(unix.Path, unix.Permissions, unix.Group, inForce.Get(Setting.TcpBacklog), OnAccepted);
         }
         catch
         {

@@ -63,6 +63,15 @@ public sealed class ListenTests : IDisposable
         Assert.Contains($"akkakv.gateway.unix-socket: cannot listen on {_directory.FullName}/none/akkakv.sock: there is no directory", node.Output);
     }
 
+    [LinuxFact]
+    public async Task A_unix_socket_gets_its_group()
+    {
+        string group = Environment.IsPrivilegedProcess ? "daemon" : (await TestProcess.RunAsync("id", "-G")).Output.Trim().Split(' ')[^1];
+        using TestProcess node = TestProcess.AkkaKv("valkey-server", "--port", "0", "--dir", _directory.FullName, "--unixsocket", SocketPath, "--unixsocketgroup", group);
+        await node.LineAsync($"Ready to accept connections on {SocketPath}");
+        Assert.Contains(group, (await TestProcess.RunAsync("stat", "-c", "%G %g", SocketPath)).Output.Trim().Split(' '));
+    }
+
     /// <summary>Without a port nobody listens on the host; with this one protected mode refuses whoever is not known to be of this machine.</summary>
     private TestProcess Start(Dictionary<string, string> environment, string? path = null) => TestProcess.AkkaKv(
         environment, "node", "--set", $"akkakv.data-dir={_directory.FullName}", "--set", "akkakv.gateway.port=0", "--set", "akkakv.gateway.host=0.0.0.0",

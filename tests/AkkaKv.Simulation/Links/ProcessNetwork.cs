@@ -42,7 +42,7 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
         return listener;
     }
 
-    public IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted) =>
+    public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
         throw new NotSupportedException("Simulated nodes have no Unix sockets.");
 
     public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => workers.Run(() => done(a == b));

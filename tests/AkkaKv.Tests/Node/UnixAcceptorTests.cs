@@ -37,7 +37,7 @@ public sealed class UnixAcceptorTests : IDisposable
         if (OperatingSystem.IsWindows())
             return;
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupWrite;
-        using var acceptor = new UnixAcceptor(SocketPath, mode, 10, _ => { });
+        using var acceptor = new UnixAcceptor(SocketPath, mode, "", 10, _ => { });
         Assert.Equal(mode, File.GetUnixFileMode(SocketPath));
     }
 
@@ -71,13 +71,20 @@ public sealed class UnixAcceptorTests : IDisposable
     [Fact]
     public void What_is_wrong_with_a_path_is_said_in_plain_words()
     {
-        string WhyNot(string path) => Assert.Throws<UnixSocketException>(() => new UnixAcceptor(path, UnixFileMode.None, 10, _ => { }).Dispose()).Message;
+        string WhyNot(string path) => Assert.Throws<UnixSocketException>(() => new UnixAcceptor(path, UnixFileMode.None, "", 10, _ => { }).Dispose()).Message;
         Assert.EndsWith($"there is no directory {_directory.FullName}/none", WhyNot(Path.Combine(_directory.FullName, "none", "a.sock")));
         Assert.EndsWith("it is a directory", WhyNot(_directory.FullName));
         Assert.Contains("the path is too long", WhyNot(Path.Combine(_directory.FullName, new string('x', 108))));
     }
 
-    private UnixAcceptor Open(Action<Socket> accepted) => new(SocketPath, UnixFileMode.None, 10, accepted);
+    [Fact]
+    public void An_unknown_group_leaves_no_socket()
+    {
+        Assert.Contains("no group", Assert.Throws<UnixSocketException>(() => new UnixAcceptor(SocketPath, UnixFileMode.None, "no-such-group", 10, _ => { }).Dispose()).Message);
+        Assert.False(File.Exists(SocketPath));
+    }
+
+    private UnixAcceptor Open(Action<Socket> accepted) => new(SocketPath, UnixFileMode.None, "", 10, accepted);
 
     private async Task<Socket> ConnectAsync()
     {

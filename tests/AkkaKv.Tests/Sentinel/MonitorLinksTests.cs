@@ -51,7 +51,7 @@ public sealed class MonitorLinksTests
 
         public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
 
-        public IListener ListenUnix(string path, UnixFileMode permissions, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
 
         public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => throw new NotSupportedException();
 
