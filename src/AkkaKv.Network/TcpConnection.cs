@@ -64,6 +64,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Whether it is one of a Unix socket, and has no addresses.</summary>
     public bool IsUnix => _socket.IsUnix;
 
+    /// <inheritdoc cref="SocketIo.CertifiedNames"/>
+    public IReadOnlyList<string> CertifiedNames => _io.CertifiedNames;
+
     /// <summary>The peer's address.</summary>
     public IPEndPoint RemoteEndPoint { get; }
 

@@ -22,6 +22,9 @@ internal enum AclReason
 
     /// <summary>A channel.</summary>
     Channel,
+
+    /// <summary>A login by a certificate.</summary>
+    Certificate,
 }
 
 /// <summary>Where a refused command came from.</summary>

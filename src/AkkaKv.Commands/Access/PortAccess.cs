@@ -63,6 +63,19 @@ public sealed class PortAccess
         return false;
     }
 
+    /// <summary>Logs a connection in by the names in its certificate, of which there is at least one; see <see cref="CertificateLogin"/>.</summary>
+    public void LogInByCertificate(PortLogin login, IReadOnlyList<string> names, string client, long nowMs)
+    {
+        if (CertificateLogin.FindUser(_access, names) is { } user)
+        {
+            login.Become(user);
+        }
+        else
+        {
+            Note(CertificateLogin.Refusal(names), client, nowMs);
+        }
+    }
+
     /// <summary>Why the connection may not send a request, as the error that it gets, which ACL LOG shows; null if it may. <see cref="PortCommands.Find"/> gives the row.</summary>
     public string? Refusal(PortLogin login, CommandRow row, in Arguments request, string client, long nowMs)
     {

@@ -139,7 +139,8 @@ internal static class UserSessions
         && subscriptions.ShardChannels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))
         && subscriptions.Patterns.All(pattern => AccessControl.MayUseChannel(user, pattern, isPattern: true));
 
-    private static void Note(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
+    /// <summary>Adds a refusal to ACL LOG.</summary>
+    public static void Note(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
     {
         System.Text.StringBuilder client = new();
         ClientDescription.Append(client, session, nowMs);

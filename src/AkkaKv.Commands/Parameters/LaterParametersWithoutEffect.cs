@@ -74,9 +74,8 @@ internal static class LaterParametersWithoutEffect
         Row("rdma-port", PortNumber, 0, OneValue | Strict),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
-        // Who may connect, and what scripts may call.
+        // What scripts may call.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
-        Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", OneValue | Strict),
     ];
 
     /// <summary>-1 means no limit.</summary>

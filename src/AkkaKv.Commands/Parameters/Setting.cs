@@ -61,6 +61,7 @@ public static class Setting
     public static readonly Setting<string> TlsCaFile = Row("tls-ca-cert-file", AnyText, "", "akkakv.tls.ca-file", OfOneNode);
     public static readonly Setting<string> TlsCaDir = Row("tls-ca-cert-dir", AnyText, "", "akkakv.tls.ca-dir", OfOneNode);
     public static readonly Setting<string> TlsAuthClients = Row("tls-auth-clients", ClientAuth, "yes", "akkakv.tls.auth-clients");
+    public static readonly Setting<string> TlsAuthClientsUser = Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", "akkakv.tls.auth-clients-user");
     public static readonly Setting<string> TlsProtocols = Row("tls-protocols", AnyText, "", "akkakv.tls.protocols");
     public static readonly Setting<string> TlsCiphers = Row("tls-ciphers", AnyText, "", "akkakv.tls.ciphers");
     public static readonly Setting<string> TlsCipherSuites = Row("tls-ciphersuites", AnyText, "", "akkakv.tls.ciphersuites");

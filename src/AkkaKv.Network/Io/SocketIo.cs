@@ -46,6 +46,9 @@ internal abstract class SocketIo
     /// <summary>Whether the peer has ended its stream, though what it sent before may not be received yet. Known while the connection receives, and after <see cref="WatchPeer"/>.</summary>
     public virtual bool HasPeerEnded => false;
 
+    /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>
+    public virtual IReadOnlyList<string> CertifiedNames => [];
+
     /// <summary>Called once, before anything is received. True if the caller is to begin receiving, false if the connection will be told.</summary>
     public abstract bool Start();
 

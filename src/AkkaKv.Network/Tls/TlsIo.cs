@@ -54,6 +54,9 @@ internal sealed class TlsIo : SocketIo
     public override bool HasPeerEnded => _session.Encrypted.HasPeerEnded;
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> CertifiedNames => _session.CertifiedNames;
+
+    /// <inheritdoc/>
     public override void WatchPeer() => _session.Encrypted.WatchPeer();
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
@@ -27,6 +28,9 @@ public sealed class TlsSession : IDisposable
 
     /// <summary>How long a client may take for the handshake.</summary>
     internal TimeSpan HandshakeTimeout => _context.Settings.HandshakeTimeout;
+
+    /// <inheritdoc cref="Io.SocketIo.CertifiedNames"/>
+    internal IReadOnlyList<string> CertifiedNames { get; private set; } = [];
 
     /// <summary>The server's end, over an accepted socket.</summary>
     public static TlsSession Accept(Socket socket, TlsContext context) => new(socket, context, isOutgoing: false);
@@ -66,7 +70,17 @@ public sealed class TlsSession : IDisposable
     public void Dispose() => Stream.Dispose();
 
     /// <summary>The server's part of the handshake.</summary>
-    internal Task AuthenticateAsServerAsync() => Stream.AuthenticateAsServerAsync(_context.ServerOptions(), CancellationToken.None);
+    internal async Task AuthenticateAsServerAsync()
+    {
+        var (options, field) = (_context.ServerOptions(), _context.Settings.AuthClientsUser);
+        await Stream.AuthenticateAsServerAsync(options, CancellationToken.None).ConfigureAwait(false);
+
+        // A certificate is verified only if it was asked for.
+        if (field == TlsUserField.Off || !options.ClientCertificateRequired)
+            return;
+        if (Stream.RemoteCertificate is X509Certificate2 certificate)
+            CertifiedNames = CertificateNames.Of(certificate, field);
+    }
 
     /// <summary>A handshake with a client did not succeed.</summary>
     internal void ReportFailure(string reason) => _context.ReportFailure(reason);

@@ -43,6 +43,9 @@ public sealed record TlsSettings
     /// <summary>Whether clients have to show a certificate.</summary>
     public TlsClientAuth AuthClients { get; init; } = TlsClientAuth.Yes;
 
+    /// <summary>The field of a client's certificate that names its user.</summary>
+    public TlsUserField AuthClientsUser { get; init; }
+
     /// <summary>Versions, as Redis writes them: "TLSv1.2 TLSv1.3"; empty: both.</summary>
     public string Protocols { get; init; } = "";
 

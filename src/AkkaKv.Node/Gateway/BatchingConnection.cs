@@ -1,4 +1,5 @@
 using AkkaKv.Commands;
+using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
@@ -26,6 +27,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private readonly RequestParser _parser = new();
     private LargeValue? _large;
     private int _baton;
+    private bool _isFirstBatch = true;
 
     /// <summary>1 while a batch waits to be executed. The thread that resets it executes the batch.</summary>
     private int _hasBatch;
@@ -56,9 +58,11 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         BatchStart = InputStart;
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
-        HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && Batch.Count > 0;
+
+        // A request that is too large without a login is parsed again after this batch, which may log the client in even if it is empty.
+        HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
-        if (Batch.Count == 0 && ProtocolError is null)
+        if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
         {
             if (IsWithinQueryLimit(engine, InputEnd - InputStart) && TakeLarge(engine))
                 return true;
@@ -88,6 +92,15 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
     /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
+
+    /// <summary>On the keyspace's turn, before a batch runs. The session begins before the TLS handshake, so its certificate counts from the first batch on.</summary>
+    protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
+    {
+        if (!_isFirstBatch)
+            return;
+        _isFirstBatch = false;
+        CertificateLogin.Apply(engine, session, CertifiedNames, Batch, nowMs);
+    }
 
     /// <summary>The batch is answered. Receives on, unless the socket's thread is still there to do it.</summary>
     protected void FinishBatch()

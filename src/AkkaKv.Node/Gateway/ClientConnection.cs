@@ -93,6 +93,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         // Behind replies that wait for the disk nothing may be sent.
         if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
             return;
+        LogInByCertificate(turn.Engine, session, turn.NowMs);
         while (NextRequest < Batch.Count)
         {
             var now = _context.Clock.UnixMs();
@@ -322,6 +323,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         if (IsClosed || !TryTakeBatch())
             return;
+        LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.Offered = Large;
         ExecuteBatch(turn);

@@ -72,6 +72,9 @@ internal sealed class SentinelClients(
     {
         if (!_clients.TryGetValue(arrived.Connection, out var client))
             return;
+        if (!client.HasSentRequests && client.Connection.CertifiedNames is { Count: > 0 } names)
+            client.Session.LogInByCertificate(names, clock.SentinelMs());
+        client.HasSentRequests = true;
         foreach (var request in arrived.Requests)
             client.Waiting.Enqueue(request);
         client.ProtocolError = arrived.ProtocolError;
@@ -281,6 +284,8 @@ internal sealed class SentinelClients(
         public Queue<SentinelArguments> Waiting { get; } = new();
 
         public string? ProtocolError { get; set; }
+
+        public bool HasSentRequests { get; set; }
 
         public bool IsAwaiting { get; set; }
     }

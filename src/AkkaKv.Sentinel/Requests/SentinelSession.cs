@@ -76,6 +76,9 @@ public sealed class SentinelSession
     /// <summary>Whether the client listens to events.</summary>
     public bool IsSubscribed => _subscriptions.IsAny;
 
+    /// <inheritdoc cref="PortAccess.LogInByCertificate"/>
+    public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
+
     /// <summary>Executes what concerns the connection; says what else is to be done.</summary>
     public SessionResult Execute(SentinelArguments request, long now)
     {

@@ -38,8 +38,6 @@ public sealed class NewerParametersTests : IDisposable
     }
 
     [Theory]
-    [InlineData("tls-auth-clients-user CN", false)]
-    [InlineData("tls-auth-clients-user URI", true)]
     [InlineData("rdma-port 6379", false)]
     [InlineData("tls-auto-reload-interval 60", true)]
     public void A_promise_that_is_not_kept_here_ends_the_start(string line, bool isSentinel) =>

@@ -52,6 +52,8 @@ public sealed class TestAuthority : IDisposable
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(host ?? "localhost");
+        names.AddUri(new Uri("spiffe://test/all"));
+        names.AddUri(new Uri($"spiffe://test/{name}"));
         if (host is null)
             names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());

@@ -75,6 +75,7 @@ internal static class StatisticsInfo
         text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclReason.Key));
         text.Field("acl_access_denied_channel", engine.Access.Log.TotalOf(AclReason.Channel));
         text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclReason.Database));
+        text.Field("acl_access_denied_tls_cert", engine.Access.Log.TotalOf(AclReason.Certificate));
 
         // Not Redis's, which has no garbage collector: how often it ran, and how long it stopped everything.
         text.Field("gc_collections", counters.Collections);

@@ -65,6 +65,7 @@ internal static class AclLogCommand
             AclReason.Channel => "channel"u8,
             AclReason.Database => "database"u8,
             AclReason.Login => "auth"u8,
+            AclReason.Certificate => "tls-cert"u8,
             _ => "command"u8,
         });
         reply.Bulk("context"u8);

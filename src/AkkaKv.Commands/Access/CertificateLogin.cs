@@ -1,0 +1,42 @@
+using System.Text;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>tls-auth-clients-user: a client becomes the first enabled user that its certificate names. Without one it stays the default user, and ACL LOG shows the last name.</summary>
+public static class CertificateLogin
+{
+    /// <summary>Logs a data node's client in, before its first request runs.</summary>
+    /// <param name="engine">The node.</param>
+    /// <param name="session">The client.</param>
+    /// <param name="names">The names in its verified certificate.</param>
+    /// <param name="first">Its first requests.</param>
+    /// <param name="nowMs">Unix milliseconds.</param>
+    public static void Apply(CommandEngine engine, ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
+    {
+        if (names.Count == 0 || (first.Count > 0 && IsFromRouter(first[0])))
+        {
+            return;
+        }
+
+        if (FindUser(engine.Access, names) is { } user)
+        {
+            (session.Account, session.IsAuthenticated) = (user, true);
+        }
+        else
+        {
+            engine.Note(session, Refusal(names), nowMs);
+        }
+    }
+
+    internal static AclUser? FindUser(AccessControl access, IReadOnlyList<string> names) =>
+        names.Select(name => access.Find(AclFile.AsBytes(name))).FirstOrDefault(user => user is { IsEnabled: true });
+
+    internal static AclLogEntry Refusal(IReadOnlyList<string> names) => new(AclReason.Certificate, AclOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
+
+    /// <summary>
+    /// A router's clients must not inherit the user of the router's certificate. Each of its connections begins with CLIENT ROUTED. That is checked here and not by the handler, which may never run.
+    /// </summary>
+    private static bool IsFromRouter(in Arguments request) => request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
+}

@@ -1,0 +1,63 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace AkkaKv.Network.Tls;
+
+/// <summary>The field of a client's certificate that names its user (tls-auth-clients-user).</summary>
+public enum TlsUserField
+{
+    /// <summary>Certificates log nobody in.</summary>
+    Off,
+
+    /// <summary>The subject's first common name.</summary>
+    CN,
+
+    /// <summary>The URIs among the subject's alternative names.</summary>
+    Uri,
+}
+
+/// <summary>Reads user names from a certificate. <see cref="X509Certificate2.GetNameInfo"/> will not do: it falls back to other fields, and returns only one URI.</summary>
+internal static class CertificateNames
+{
+    private const string CommonName = "2.5.4.3";
+    private const string AlternativeNames = "2.5.29.17";
+
+    /// <summary>GeneralName's uniformResourceIdentifier (RFC 5280).</summary>
+    private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
+
+    /// <summary>The names in the certificate's order; none if the field is missing or malformed.</summary>
+    public static IReadOnlyList<string> Of(X509Certificate2 certificate, TlsUserField field)
+    {
+        try
+        {
+            return field switch
+            {
+                TlsUserField.CN => [.. CommonNames(certificate).Take(1)],
+                TlsUserField.Uri => [.. Uris(certificate)],
+                _ => [],
+            };
+        }
+        catch (Exception e) when (e is AsnContentException or CryptographicException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> CommonNames(X509Certificate2 certificate) => certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false)
+        .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonName).Select(part => part.GetSingleElementValue()).OfType<string>();
+
+    private static IEnumerable<string> Uris(X509Certificate2 certificate)
+    {
+        if (certificate.Extensions[AlternativeNames] is not { } extension)
+            yield break;
+        var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
+        while (names.HasData)
+        {
+            if (names.PeekTag() == UriTag)
+                yield return names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag);
+            else
+                names.ReadEncodedValue();
+        }
+    }
+}
