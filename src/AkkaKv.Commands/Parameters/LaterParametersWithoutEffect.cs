@@ -71,7 +71,7 @@ internal static class LaterParametersWithoutEffect
         // RDMA: only the port turns it on.
         Row("rdma-bind", AnyText, "", SeveralWords),
         Row("rdma-completion-vector", Whole(-1, 1024), -1, Fixed),
-        Row("rdma-port", PortNumber, 0, OneValue | Strict),
+        Row("rdma-port", PortNumber, 0, OneValue),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
         // What scripts may call.

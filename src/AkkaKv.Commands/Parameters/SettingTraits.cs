@@ -42,7 +42,4 @@ public enum SettingTraits
 
     /// <summary>CONFIG GET shows it only when asked by its exact name.</summary>
     Hidden = 1 << 11,
-
-    /// <summary>With <see cref="OneValue"/>: another value would promise a protection or a port that is missing here, so it ends the start instead of being left out.</summary>
-    Strict = 1 << 12,
 }

@@ -121,7 +121,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         if (parameter.Name == "aclfile" && directive.Words is not [""])
             settings.Miss(directive, "A sentinel has its users in its own file: put these lines there");
         else if (parameter == Setting.TlsReloadSeconds && directive.Words is not ["0"])
-            settings.Miss(directive, "A sentinel reads its certificates only when it starts: remove the line, and restart it after a renewal");
+            settings.Note(directive, "A sentinel reads its certificates only when it starts: restart it after a renewal");
         else
             settings.LeaveOut(directive);
         return true;

@@ -213,12 +213,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     {
         if (parameter.Is(SettingTraits.OneValue))
         {
-            string? malformed = parameter.Check(value);
-            if (malformed is null && parameter.Is(SettingTraits.Strict) && parameter.Change(_values, value) is { } missing)
-                settings.Miss(directive, $"This is not supported: {missing}. Remove the line to start without it");
-            else
-                settings.LeaveOut(directive);
-            return malformed;
+            settings.LeaveOut(directive);
+            return parameter.Check(value);
         }
 
         if (parameter.Change(_values, value) is { } wrong)

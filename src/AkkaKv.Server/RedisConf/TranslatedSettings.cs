@@ -59,8 +59,11 @@ internal sealed class TranslatedSettings
         if (IsForThisProcess)
             Refuse(directive, reason);
         else
-            _notes.Add($"{directive.Place}: {directive.Name}: {reason}");
+            Note(directive, reason);
     }
+
+    /// <summary>A directive is left out, with a consequence that the operator must know.</summary>
+    public void Note(RedisDirective directive, string consequence) => _notes.Add($"{directive.Place}: {directive.Name}: {consequence}");
 
     /// <summary>The directive is about how Redis's own process runs.</summary>
     public void LeaveOut(RedisDirective directive)

@@ -40,8 +40,15 @@ public sealed class NewerParametersTests : IDisposable
     [Theory]
     [InlineData("rdma-port 6379", false)]
     [InlineData("tls-auto-reload-interval 60", true)]
-    public void A_promise_that_is_not_kept_here_ends_the_start(string line, bool isSentinel) =>
-        Assert.Contains("the line", Assert.Single(Translate(line, isSentinel).Errors).Message);
+    public void A_missing_feature_that_protects_nothing_is_named_once(string line, bool isSentinel)
+    {
+        TranslatedSettings translated = Translate(line, isSentinel);
+        Assert.Empty(translated.Errors);
+        Assert.Contains(line.Split(' ')[0], Assert.Single(translated.Notes));
+    }
+
+    [Fact]
+    public void A_node_with_only_an_RDMA_port_does_not_start() => Assert.Contains("not listen anywhere", Assert.Single(Translate("port 0\nrdma-port 6379").Errors).Message);
 
     [Fact]
     public void Values_with_a_meaning_are_obeyed_and_the_others_are_named_once()
