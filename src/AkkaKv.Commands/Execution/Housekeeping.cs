@@ -81,6 +81,8 @@ public sealed class Housekeeping(CommandEngine engine)
         engine.Statistics.RecordMemory(engine.MemoryLimit.CountedBytes + engine.Store.SnapshotMemory, nowMs / 1000);
         engine.Store.ReleaseSomeIdleMemory();
         engine.Statistics.Commands.Sample(engine.Statistics.CommandsProcessed, nowMs);
+        engine.Statistics.Turns.Sample(engine.Statistics.TurnCount, nowMs);
+        engine.Statistics.TurnMicroseconds.Sample((long)engine.Statistics.TurnTime.TotalMicroseconds, nowMs);
         ProcessCounters counters = engine.Server.GetCounters();
         engine.Statistics.InputBytes.Sample(counters.InputBytes, nowMs);
         engine.Statistics.ReplicationInputBytes.Sample(engine.Replication.InputBytes, nowMs);

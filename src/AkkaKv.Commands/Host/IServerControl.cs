@@ -14,6 +14,9 @@ public interface IServerControl
     /// <summary>What does not change while the process runs.</summary>
     ServerFacts Facts { get; }
 
+    /// <summary>The certificates in force.</summary>
+    TlsFacts Certificates => default;
+
     /// <summary>What the process and its sockets have used so far.</summary>
     ProcessCounters GetCounters();
 

@@ -82,6 +82,18 @@ public sealed class ServerStatistics
     /// <summary>The most processor time that was used in such a time; measured only while <c>latency-monitor-threshold</c> is set.</summary>
     public TimeSpan LongestTurnProcessorTime { get; set; }
 
+    /// <summary>Turns of the keyspace, each for one batch of requests or one piece of other work. INFO shows them as cycles of the event loop.</summary>
+    public long TurnCount { get; set; }
+
+    /// <summary>How long they took altogether.</summary>
+    public TimeSpan TurnTime { get; set; }
+
+    /// <summary>Turns per second over the last seconds.</summary>
+    public RateMeter Turns { get; } = new();
+
+    /// <summary>Microseconds per second that they took.</summary>
+    public RateMeter TurnMicroseconds { get; } = new();
+
     /// <summary>Executed commands per second over the last seconds.</summary>
     public RateMeter Commands { get; } = new();
 
@@ -162,7 +174,7 @@ public sealed class ServerStatistics
     internal void Reset(in OutsideCounters outside)
     {
         OutsideAtReset = outside;
-        foreach (RateMeter meter in (RateMeter[])[Commands, InputBytes, OutputBytes, ReplicationInputBytes, ReplicationOutputBytes])
+        foreach (RateMeter meter in (RateMeter[])[Commands, InputBytes, OutputBytes, ReplicationInputBytes, ReplicationOutputBytes, Turns, TurnMicroseconds])
         {
             meter.Reset();
         }
@@ -186,6 +198,8 @@ public sealed class ServerStatistics
         ErrorReplies = 0;
         UnexpectedErrorReplies = 0;
         LongestCollectionPause = TimeSpan.Zero;
+        TurnCount = 0;
+        TurnTime = TimeSpan.Zero;
         LongestTurn = TimeSpan.Zero;
         LongestTurnProcessorTime = TimeSpan.Zero;
     }

@@ -22,6 +22,16 @@ public sealed class TlsContext
     /// <summary>What is in force.</summary>
     public TlsSettings Settings => _state.Settings;
 
+    /// <summary>The certificate that clients see, the separate one for outgoing links, and the authority that expires first; null where there is none.</summary>
+    public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) Certificates
+    {
+        get
+        {
+            var (server, client, authorities) = _state.Credentials;
+            return (server?.TargetCertificate, client == server ? null : client?.TargetCertificate, authorities.MinBy(authority => authority.NotAfter));
+        }
+    }
+
     /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
     public event Action<string>? HandshakeFailed;
 

@@ -33,7 +33,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
         Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new CommitGate(machine.Clock, Replication.Quorum));
         Streams = new WriteStreams(Replication, Aof);
-        var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, this);
+        var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 
         Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64());
         if (settings.HasShards)

@@ -1,12 +1,14 @@
+using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Commands.Host;
 using AkkaKv.Network;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>What INFO shows about a data node's process and sockets.</summary>
-internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, TrafficCounters traffic)
+internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, TrafficCounters traffic, TlsContext tls)
 {
     /// <summary>The engine asks ten times a second, and measuring costs system calls.</summary>
     private const long UsageAgeMaxMs = 1_000;
@@ -40,4 +42,15 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
         return new ProcessCounters(
             traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds, collections, pauses, traffic.Receives, traffic.Sends);
     }
+
+    /// <summary>The certificates in force.</summary>
+    public TlsFacts GetCertificates()
+    {
+        var (server, client, authority) = tls.Certificates;
+        return new TlsFacts(Describe(server), Describe(client), Describe(authority));
+    }
+
+    /// <summary>The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>
+    private static CertificateFacts? Describe(X509Certificate2? certificate) => certificate is null ? null : new(
+        certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber, new DateTimeOffset(certificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds());
 }

@@ -4,6 +4,7 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
+using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Placement;
@@ -22,15 +23,20 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="aof">The append-only file.</param>
 /// <param name="replication">Knows how to reach other nodes.</param>
 /// <param name="desk">Serves clients while a script runs for long.</param>
+/// <param name="tls">The certificates.</param>
 /// <param name="parts">The parts that are built after the engine.</param>
-internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyDesk desk, DataNodeParts parts) : IServerControl
+internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyDesk desk, TlsContext tls, DataNodeParts parts)
+    : IServerControl
 {
     private readonly IClock _clock = context.Machine.Clock;
     private readonly TrafficCounters _traffic = context.Traffic;
-    private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic);
+    private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
 
     /// <inheritdoc/>
     public ServerFacts Facts => _statistics.Facts;
+
+    /// <inheritdoc/>
+    public TlsFacts Certificates => _statistics.GetCertificates();
 
     /// <inheritdoc/>
     public long TimestampNanoseconds => _clock.Nanoseconds;

@@ -4,8 +4,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>
-/// Measures the turns of the keyspace, during which all clients wait: INFO's <c>turn_max_usec</c>. While <c>latency-monitor-threshold</c> is set it also measures the processor time of each, which
-/// costs a system call; a turn that took long and used little was held up by the machine.
+/// Measures the turns of the keyspace, during which all clients wait: INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c> is set it also measures
+/// the processor time of each, which costs a system call; a turn that took long and used little was held up by the machine.
 /// </summary>
 internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess process)
 {
@@ -24,6 +24,8 @@ internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess pro
     {
         var statistics = engine.Statistics;
         var elapsed = clock.Since(_begunAt);
+        statistics.TurnCount++;
+        statistics.TurnTime += elapsed;
         if (elapsed > statistics.LongestTurn)
             statistics.LongestTurn = elapsed;
         if (_processorTime == 0)

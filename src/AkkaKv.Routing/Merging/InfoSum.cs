@@ -17,7 +17,7 @@ internal static class InfoSum
     private static readonly FrozenSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
-        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys expired_subkeys expired_fields "
+        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey expired_subkeys expired_fields "
         + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     public static string Of(IReadOnlyList<string> texts)

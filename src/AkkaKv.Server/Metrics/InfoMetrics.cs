@@ -22,6 +22,7 @@ internal static class InfoMetrics
         "aof_pending_rewrite", "aof_buffer_length", "aof_pending_bio_fsync", "aof_delayed_fsync", "aof_last_bgrewrite_status", "aof_last_write_status",
         "pubsub_channels", "pubsub_patterns", "pubsubshard_channels", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes", "instantaneous_ops_per_sec",
         "connected_slaves", "repl_backlog_first_byte_offset", "master_repl_offset", "second_repl_offset", "slave_priority",
+        "total_blocking_keys_on_nokey", "instantaneous_eventloop_cycles_per_sec", "instantaneous_eventloop_duration_usec",
     };
 
     private static readonly Dictionary<string, string> Gauges = new(StringComparer.Ordinal)
@@ -87,6 +88,9 @@ internal static class InfoMetrics
         ["expired_time_cap_reached_count"] = "expired_time_cap_reached_total",
         ["expire_cycle_cpu_milliseconds"] = "expire_cycle_cpu_time_ms_total",
         ["expired_subkeys"] = "expired_subkeys_total",
+        ["evicted_scripts"] = "evicted_scripts_total",
+        ["eventloop_cycles"] = "eventloop_cycles_total",
+        ["eventloop_duration_sum"] = "eventloop_duration_sum_usec_total",
         ["acl_access_denied_auth"] = "acl_access_denied_auth_total",
         ["acl_access_denied_cmd"] = "acl_access_denied_cmd_total",
         ["acl_access_denied_key"] = "acl_access_denied_key_total",

@@ -16,6 +16,22 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
         Assert.Contains($":{node.Port} ", (await node.CallAsync("CLIENT", "INFO")).Text);
     }
 
+    [Fact]
+    public async Task INFO_shows_listeners_certificates_and_the_event_loop()
+    {
+        var info = (await node.CallAsync("INFO")).Text.Split("\r\n").Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1]);
+        Assert.Equal($"name=tcp,bind=127.0.0.1,port={node.Node.Port}", info["listener0"]);
+        Assert.Equal($"name=tls,bind=127.0.0.1,port={node.Port}", info["listener2"]);
+        Assert.Equal(node.Known().ClientCertificateContext!.TargetCertificate.SerialNumber.TrimStart('0'), info["tls_server_cert_serial"].TrimStart('0'));
+        Assert.Equal("none", info["tls_client_cert_serial"]);
+        Assert.InRange(Number("tls_server_cert_expires_in_seconds"), 9 * 86400, 10 * 86400);
+        Assert.InRange(Number("tls_ca_cert_expires_in_seconds"), 29 * 86400, 30 * 86400);
+        Assert.True(Number("eventloop_cycles") > 0);
+        Assert.True(Number("eventloop_duration_sum") >= Number("turn_max_usec"));
+
+        long Number(string field) => long.Parse(info[field], null);
+    }
+
     [Theory]
     [InlineData(SslProtocols.Tls12)]
     [InlineData(SslProtocols.Tls13)]

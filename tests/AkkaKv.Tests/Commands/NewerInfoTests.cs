@@ -15,12 +15,14 @@ public sealed class NewerInfoTests
         node.Connect().Line("WATCH b c");
         node.Connect().DoMany("SUBSCRIBE", "news");
         node.Connect().DoMany("BLPOP", "x", "y", "0");
+        node.Line("XGROUP CREATE s g $ MKSTREAM");
+        node.Connect().DoMany("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "s", ">");
         node.Line("CONFIG SET availability-zone north");
         node.Line("AUTH nobody x");
         node.Line("CLIENT PAUSE 300 WRITE");
         string[] expected =
         [
-            "watching_clients:2", "total_watched_keys:3", "pubsub_clients:1", "total_blocking_keys:2", "availability_zone:north", "acl_access_denied_auth:1",
+            "watching_clients:2", "total_watched_keys:3", "pubsub_clients:1", "total_blocking_keys:3", "total_blocking_keys_on_nokey:1", "availability_zone:north", "acl_access_denied_auth:1",
             "paused_reason:client_pause", "paused_actions:write", "paused_timeout_milliseconds:300",
         ];
         Assert.Empty(expected.Except(node.Do("INFO").Text.Split("\r\n")));

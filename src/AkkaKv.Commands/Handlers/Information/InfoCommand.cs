@@ -8,6 +8,7 @@ internal static class InfoCommand
     private static readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] Sections =
     [
         ("server", true, ServerInfo.WriteServer),
+        ("tls", true, ListenerInfo.WriteCertificates),
         ("clients", true, ServerInfo.WriteClients),
         ("memory", true, MemoryInfo.Write),
         ("persistence", true, ServerInfo.WritePersistence),

@@ -39,6 +39,7 @@ internal static class ServerInfo
         text.Field("config_file", facts.ConfigurationFile);
         text.Field("io_threads_active", 0);
         text.Field("availability_zone", context.Settings.Get(Setting.AvailabilityZone));
+        ListenerInfo.WriteListeners(context.Settings, text);
     }
 
     public static void WriteClients(CommandContext context, InfoText text)
@@ -48,12 +49,17 @@ internal static class ServerInfo
         long maxOutput = 0;
         int subscribed = 0;
         int watching = 0;
+        HashSet<AwaitedKey> awaitedForLoss = [];
         foreach (ClientSession session in engine.Sessions.All)
         {
             maxInput = Math.Max(maxInput, session.Host.Buffers.Received);
             maxOutput = Math.Max(maxOutput, session.Host.Buffers.Unsent + session.Output.Length);
             subscribed += session.IsSubscribed ? 1 : 0;
             watching += session.Watched.Count > 0 ? 1 : 0;
+            if (session.Blocked is BlockedOnKeys { Wait.HearsOfLoss: true } blocked)
+            {
+                awaitedForLoss.UnionWith(blocked.Keys);
+            }
         }
 
         text.Section("Clients");
@@ -71,6 +77,7 @@ internal static class ServerInfo
         text.Field("clients_in_timeout_table", engine.Waiting.TimedCount);
         text.Field("total_watched_keys", engine.WatchedKeys.KeyCount);
         text.Field("total_blocking_keys", engine.AwaitedKeys.Count);
+        text.Field("total_blocking_keys_on_nokey", awaitedForLoss.Count);
         WritePause(engine.Pause, context.NowMs, text);
     }
 

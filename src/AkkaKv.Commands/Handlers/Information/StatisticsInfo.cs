@@ -39,6 +39,7 @@ internal static class StatisticsInfo
         text.Field("expire_cycle_cpu_milliseconds", statistics.ExpiryCycleNanoseconds / 1_000_000);
         text.Field("evicted_keys", statistics.EvictedKeys);
         text.Field("evicted_clients", statistics.EvictedClients);
+        text.Field("evicted_scripts", 0);
         text.Field("total_eviction_exceeded_time", engine.MemoryLimit.ExceededMs);
         text.Field("current_eviction_exceeded_time", engine.MemoryLimit.CurrentlyExceededMs);
         text.Field("keyspace_hits", statistics.KeyspaceHits);
@@ -70,6 +71,10 @@ internal static class StatisticsInfo
         text.Field("client_output_buffer_limit_disconnections", statistics.OutputLimitDisconnections);
         text.Field("reply_buffer_shrinks", 0);
         text.Field("reply_buffer_expands", 0);
+        text.Field("eventloop_cycles", statistics.TurnCount);
+        text.Field("eventloop_duration_sum", (long)statistics.TurnTime.TotalMicroseconds);
+        text.Field("instantaneous_eventloop_cycles_per_sec", statistics.Turns.PerSecond);
+        text.Field("instantaneous_eventloop_duration_usec", statistics.TurnMicroseconds.PerSecond / Math.Max(1, statistics.Turns.PerSecond));
         text.Field("acl_access_denied_auth", engine.Access.Log.TotalOf(AclReason.Login));
         text.Field("acl_access_denied_cmd", engine.Access.Log.TotalOf(AclReason.Command));
         text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclReason.Key));
