@@ -24,7 +24,7 @@ public sealed class FilesOfPeersTests : IDisposable
     [InlineData(Peer.ValkeyServer)]
     public async Task A_shipped_file_starts_a_node_also_with_every_parameter_and_after_the_server_has_rewritten_it(string server)
     {
-        string shipped = Shipped(server, "redis.conf", "redis.conf");
+        string shipped = Shipped(server, "redis.conf", "redis.conf", "valkey.conf");
         string file = _directory.Write("redis.conf", shipped + Place);
         string[] all;
         using (TestProcess theirs = TestProcess.Start(server, file))
@@ -56,7 +56,7 @@ public sealed class FilesOfPeersTests : IDisposable
     [InlineData(Peer.ValkeyServer, "primary")]
     public async Task A_shipped_file_starts_a_sentinel_also_after_theirs_has_rewritten_it(string server, string word)
     {
-        string shipped = Shipped(server, "sentinel.conf", "redis-sentinel.conf")
+        string shipped = Shipped(server, "sentinel.conf", "redis-sentinel.conf", "sentinel.conf")
             + $"{Place}sentinel monitor mymaster 127.0.0.1 {_deadPort} 2\nSENTINEL {word}-reboot-down-after-period mymaster 0\n";
         string file = _directory.Write("sentinel.conf", shipped);
         using (TestProcess theirs = TestProcess.Start(server, file, "--sentinel"))
@@ -79,19 +79,19 @@ public sealed class FilesOfPeersTests : IDisposable
     private static string ProgramOf(string server, string role) => server == Peer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
     /// <summary>
-    /// The installed file without its addresses and paths. Empty if there is none to read: Valkey's package has none, and Debian's are for root and for the user redis.
+    /// The installed file without its addresses and paths. Valkey's package has none, so its directives are kept here. Empty if this user may not read Debian's.
     /// </summary>
-    private static string Shipped(string server, string inDebian, string inConda)
+    private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {
         string program = Programs.Find(server)!;
-        string path = server == Peer.Redis70Server
-            ? Path.Combine("/etc/redis", inDebian)
+        string path = server == Peer.Redis70Server ? Path.Combine("/etc/redis", inDebian)
+            : server == Peer.ValkeyServer ? Path.Combine(AppContext.BaseDirectory, "CommandLine", "Valkey", ofValkey)
             : Path.Combine(Path.GetDirectoryName(File.ResolveLinkTarget(program, returnFinalTarget: true)?.FullName ?? program)!, "..", "etc", inConda);
         try
         {
             return Regex.Replace(File.ReadAllText(path), "^(port|bind|dir|pidfile|daemonize|logfile|sentinel monitor) .*", "", RegexOptions.Multiline) + "\n";
         }
-        catch (Exception e) when (server != Peer.Redis88Server && e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (server == Peer.Redis70Server && e is IOException or UnauthorizedAccessException)
         {
             return "";
         }
