@@ -8,8 +8,10 @@ services:
       retries: 30
   replica:
     image: ${AKKAKV_IMAGE}
-    command: redis-server --slaveof master 6379 --requirepass x --masterauth x
+    command: valkey-server --slaveof master 6379 --requirepass x
+    environment:
+      VALKEY_EXTRA_FLAGS: "--primaryauth x"
     healthcheck:
-      test: ["CMD-SHELL", "redis-cli -a x get a | grep b"]
+      test: ["CMD-SHELL", "valkey-cli -a x get a | grep b"]
       interval: 1s
       retries: 40

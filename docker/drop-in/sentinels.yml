@@ -15,4 +15,6 @@ services:
       interval: 1s
       retries: 40
   sentinel-2: *sentinel
-  sentinel-3: *sentinel
+  sentinel-3:
+    <<: *sentinel
+    command: valkey-sentinel /etc/redis/sentinel.conf
