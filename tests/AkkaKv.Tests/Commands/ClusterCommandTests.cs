@@ -288,6 +288,19 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Null(_node.Replication.ReplicaOfRequested);
     }
 
+    [Theory]
+    [InlineData(true, true, "")]
+    [InlineData(true, false, null)]
+    [InlineData(false, true, null)]
+    public void REPLICATE_NO_ONE_takes_only_a_replica_of_an_arranged_cluster_out_of_its_shard(bool isArranged, bool isReplica, string? chosen)
+    {
+        _node.Engine.Cluster = new ClusterState("a", Self) { IsArranged = isArranged };
+        _node.Engine.Cluster.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, Self, [])));
+        _node.Replication.IsReplica = isReplica;
+        Assert.Equal(isArranged, _node.Line("CLUSTER REPLICATE NO ONE") == "OK");
+        Assert.Equal(chosen, _node.Server.ChosenShard);
+    }
+
     [Fact]
     public void Without_shards_there_is_no_cluster()
     {

@@ -61,6 +61,10 @@ public sealed class GatheringCommandTests : IDisposable
         Assert.Contains("10.0.0.2:7001@0 master - 0 0 1 connected 0-16383", _node.Line("CLUSTER NODES"));
         Assert.Equal("OK", _node.Line($"CLUSTER REPLICATE {other.Node.Id}"));
         Assert.Contains($"myself,slave {other.Node.Id}", _node.Line("CLUSTER NODES"));
+        Assert.Equal("OK", _node.Line("CLUSTER REPLICATE NO ONE"));
+        Assert.Contains("myself,master", _node.Line("CLUSTER NODES"));
+        Assert.Contains("cluster_known_nodes:2", _node.Line("CLUSTER INFO"));
+        Assert.Equal("OK", _node.Line($"CLUSTER REPLICATE {other.Node.Id}"));
         Assert.Equal("OK", _node.Line("CLUSTER RESET"));
         Assert.Contains("cluster_known_nodes:1", _node.Line("CLUSTER INFO"));
     }

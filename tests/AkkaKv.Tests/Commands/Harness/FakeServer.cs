@@ -16,6 +16,9 @@ internal sealed class FakeServer : IServerControl
         set => _timestamp = value;
     }
 
+    /// <summary>The shard that the node was last told to join; empty: none.</summary>
+    public string? ChosenShard { get; private set; }
+
     /// <summary>How much time passes whenever somebody looks at the clock.</summary>
     public long NanosecondsPerLook { get; set; }
 
@@ -160,4 +163,6 @@ internal sealed class FakeServer : IServerControl
     bool IServerControl.PassesOn => PassedOn is not null;
 
     void IServerControl.PassOn(LateRequest late) => PassedOn!.Add(late);
+
+    public void ChangePlace(string shardName, IReadOnlyList<AkkaKv.Slots.ShardNode> nodes) => ChosenShard = shardName;
 }
