@@ -71,13 +71,11 @@ internal static class LaterParametersWithoutEffect
         // RDMA: only the port turns it on.
         Row("rdma-bind", AnyText, "", SeveralWords),
         Row("rdma-completion-vector", Whole(-1, 1024), -1, Fixed),
-        Row("rdma-port", PortNumber, 0, OneValue | Strict),
+        Row("rdma-port", PortNumber, 0, OneValue),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
-        // Who may connect, and what scripts may call.
+        // What scripts may call.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
-        Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", OneValue | Strict),
-        Row("unixsocketgroup", AnyText, "", Fixed | OneValue | Strict),
     ];
 
     /// <summary>-1 means no limit.</summary>

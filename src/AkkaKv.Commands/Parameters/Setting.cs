@@ -24,6 +24,7 @@ public static class Setting
     public static readonly Setting<int> Port = Row("port", PortNumber, 6379, "akkakv.gateway.port", Fixed);
     public static readonly Setting<string> UnixSocket = Row("unixsocket", AnyText, "", "akkakv.gateway.unix-socket", Fixed);
     public static readonly Setting<int> UnixSocketPermissions = Row("unixsocketperm", Permissions, 0, "akkakv.gateway.unix-socket-permissions", Fixed);
+    public static readonly Setting<string> UnixSocketGroup = Row("unixsocketgroup", AnyText, "", "akkakv.gateway.unix-socket-group", Fixed);
     public static readonly Setting<TimeSpan> IdleTimeout =
         Row("timeout", Seconds(0), s => TimeSpan.FromSeconds(s.IdleTimeoutSeconds), (s, v) => s.IdleTimeoutSeconds = (int)v.TotalSeconds, "akkakv.gateway.idle-timeout");
     public static readonly Setting<TimeSpan> TcpKeepalive =
@@ -60,6 +61,7 @@ public static class Setting
     public static readonly Setting<string> TlsCaFile = Row("tls-ca-cert-file", AnyText, "", "akkakv.tls.ca-file", OfOneNode);
     public static readonly Setting<string> TlsCaDir = Row("tls-ca-cert-dir", AnyText, "", "akkakv.tls.ca-dir", OfOneNode);
     public static readonly Setting<string> TlsAuthClients = Row("tls-auth-clients", ClientAuth, "yes", "akkakv.tls.auth-clients");
+    public static readonly Setting<string> TlsAuthClientsUser = Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", "akkakv.tls.auth-clients-user");
     public static readonly Setting<string> TlsProtocols = Row("tls-protocols", AnyText, "", "akkakv.tls.protocols");
     public static readonly Setting<string> TlsCiphers = Row("tls-ciphers", AnyText, "", "akkakv.tls.ciphers");
     public static readonly Setting<string> TlsCipherSuites = Row("tls-ciphersuites", AnyText, "", "akkakv.tls.ciphersuites");
