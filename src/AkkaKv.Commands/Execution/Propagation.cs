@@ -15,6 +15,9 @@ public sealed class Propagation
     /// <summary>From this length on an argument goes into the stream from where it lies.</summary>
     private const int PieceMin = 4 * 1024;
 
+    /// <summary>The room for more respelled numbers than this is not kept for the next command.</summary>
+    private const int RespelledKeptMax = 64;
+
     private readonly IReplicationStream _stream;
     private readonly IReplicationControl _replication;
     private readonly bool _areRenamed;
@@ -23,6 +26,9 @@ public sealed class Propagation
     private readonly OutputBuffer _pending = new();
     private readonly OutputBuffer _scratch = new();
     private int _pendingCount;
+
+    // In Mode.Respelled: the numbers to write anew, by their place in the request.
+    private readonly Dictionary<int, double> _respelled = [];
 
     // How much of that was there when the running command began.
     private long _lengthBefore;
@@ -46,6 +52,7 @@ public sealed class Propagation
     private enum Mode
     {
         IfChanged,
+        Respelled,
         Always,
         ToReplicas,
         Never,
@@ -106,6 +113,18 @@ public sealed class Propagation
 
     /// <summary>The running command propagates nothing, or only what <see cref="Add(int, int)"/> begins.</summary>
     internal void Suppress() => _mode = Mode.Never;
+
+    /// <summary>If the running command is propagated, argument <paramref name="index"/> is <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
+    internal void Respell(int index, double value)
+    {
+        if (_mode == Mode.IfChanged)
+        {
+            _mode = Mode.Respelled;
+            _respelled.Clear();
+        }
+
+        _respelled[index] = value;
+    }
 
     /// <summary>The running command is propagated although it changes no key.</summary>
     internal void Force() => _mode = Mode.Always;
@@ -214,6 +233,10 @@ public sealed class Propagation
             Write(_pending, request, otherName);
             _pendingCount++;
         }
+        else if (_mode == Mode.Respelled && changed)
+        {
+            AddRespelled(row, request, database);
+        }
 
         if (!_grouping)
         {
@@ -270,6 +293,28 @@ public sealed class Propagation
         {
             RequestWriter.WriteArgument(target, request[i]);
         }
+    }
+
+    private void AddRespelled(CommandRow row, in Arguments request, int database)
+    {
+        Span<byte> bound = stackalloc byte[1 + ShortestDouble.MaxLength];
+        bound[0] = (byte)'(';
+        Add(database, request.Count);
+        AddArgument(row.NameBytes.Span);
+        for (int i = 1; i < request.Count; i++)
+        {
+            if (_respelled.Remove(i, out double value))
+            {
+                int end = 1 + ShortestDouble.Format(value, bound[1..]);
+                AddArgument(request[i].StartsWith("("u8) ? bound[..end] : bound[1..end]);
+            }
+            else
+            {
+                AddArgument(request[i]);
+            }
+        }
+
+        _respelled.TrimExcess(RespelledKeptMax);
     }
 
     private void AppendToReplicas(in Arguments request, ReadOnlySpan<byte> otherName)

@@ -196,6 +196,9 @@ public sealed class ClientSession
     /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> it repeats another server's commands, and that server decides what has expired.</summary>
     internal bool IsImportSource { get; set; }
 
+    /// <summary>It executes the stream of a Redis 8, which propagates XGROUP CREATE without the limit that it has put on ENTRIESREAD.</summary>
+    public bool IsFromRedis8 { get; set; }
+
     /// <summary>What it has sent and received.</summary>
     internal SessionTraffic Traffic { get; } = new();
 

@@ -42,6 +42,11 @@ public static class DoubleReader
         return Read(text, out value, out bool outOfRange) == text.Length && !outOfRange && !double.IsNaN(value);
     }
 
+    /// <summary>
+    /// Whether every server reads this valid number alike. Those that do not use strtod differ on hexadecimal numbers, leading blanks, zero bytes and the empty text.
+    /// </summary>
+    internal static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
+
     /// <summary>Reads as much as is a number; returns how many bytes that is, 0 if it is none.</summary>
     private static int Read(ReadOnlySpan<byte> text, out double value, out bool outOfRange)
     {

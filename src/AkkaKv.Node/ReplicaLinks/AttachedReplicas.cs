@@ -151,19 +151,12 @@ internal sealed class AttachedReplicas
         }
 
         feed.Dialect = dialect ?? feed.Dialect;
+        if (dialect is null)
+            Refusals.Guessed(feed);
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
-            replica.Actor.Post(new ReplicaMessage.Refuse(refusal));
+            replica.Actor.Post(new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
             return;
-        }
-
-        if (dialect is null)
-        {
-            _context.Log.Warning(
-                "Replica {0} cannot be asked on its own port what it understands, and is taken for Redis {1}. If it is older, it silently loses {2}",
-                feed.Name,
-                feed.Dialect == Dialect.Redis88 ? "8.8" : "7.4",
-                feed.Dialect == Dialect.Redis88 ? "the idempotency state of streams and the effects of XNACK" : "the expiries of hash fields");
         }
 
         Serve(replica, request.Asked, request.Offset);

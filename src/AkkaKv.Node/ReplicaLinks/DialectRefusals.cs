@@ -29,8 +29,19 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
         if (streamEnd is { } end)
             (incident.History, incident.StreamEnd) = (history.Id, end);
         incident.SaidAtMs = Now;
-        var reason = feed.Dialect.Holds(obstacle.Feature) ? $"it cannot read the payload of RESTORE {NewerKey.Quote(obstacle.Key)}" : obstacle.Reason;
-        context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, reason);
+        context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
+    }
+
+    /// <summary>A Redis could not be asked what it understands. One that is refused comes back every second, so this is logged only as often as its refusal.</summary>
+    public void Guessed(ReplicaFeed feed)
+    {
+        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
+            return;
+        context.Log.Warning(
+            "Replica {0} cannot be asked on its own port what it understands, and is taken for Redis {1}. It is refused if a key needs a newer server. "
+            + "If it is newer, let this node reach its announced port at the address that it connects from",
+            feed.Name,
+            feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
     }
 
     /// <summary>A snapshot begins for the replica.</summary>
@@ -66,7 +77,7 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
         }
 
         return incident is not null && Now < incident.NoSnapshotBeforeMs
-            ? $"NOMASTERLINK This replica was disconnected because of the key {NewerKey.Quote(incident.Obstacle.Key)}, and gets at most one snapshot in a minute"
+            ? $"NOMASTERLINK This replica was disconnected because of the key {NewerKey.Quote(incident.Obstacle.Key)}, and gets at most one snapshot in a minute: {incident.Obstacle.Reason}"
             : null;
     }
 

@@ -91,6 +91,7 @@ internal sealed class FollowedMaster
         _generation++;
         IsLinkUp = WasLinkUp = false;
         _history.Follow();
+        Session.IsFromRedis8 = false;
         RenewSession(nowMs, Session.Database);
         if (!_isHeld)
             _upstream.Post(new UpstreamMessage.Follow(_generation, _settings));
@@ -213,6 +214,7 @@ internal sealed class FollowedMaster
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
         _quorum.DataReplaced(load.MasterEpoch, load.QuorumMembers);
+        Session.IsFromRedis8 = load.IsFromRedis8;
         RenewSession(nowMs, load.StreamDatabase);
         _context.Engine.KeyChanges.DataLoaded(nowMs);
         Session.Failed.Forget();

@@ -28,6 +28,9 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     /// <summary>The database that the master's stream has selected.</summary>
     public int Database => _session?.DatabaseIndex ?? _lastDatabase;
 
+    /// <summary>Whether the master's snapshot has shown it to be a Redis 8; applies from the next <see cref="Renew"/>.</summary>
+    public bool IsFromRedis8 { get; set; }
+
     /// <inheritdoc/>
     public ConnectionBuffers Buffers => default;
 
@@ -46,6 +49,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _hasDiverged = false;
         _session = context.Engine.Connect(this, address, "", nowMs);
         _session.Kind = SessionKind.Master;
+        _session.IsFromRedis8 = IsFromRedis8;
         _session.IsAuthenticated = true;
         _session.DatabaseIndex = database;
     }

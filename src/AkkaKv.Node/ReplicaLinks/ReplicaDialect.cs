@@ -10,7 +10,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <remarks>
 /// AkkaKv and Valkey say it in their handshakes. Redis does not: 7.0 and 7.4 send the same, and so do 8.0 and 8.8. So a Redis is asked on its own port, by two commands without arguments,
 /// which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is asked, never an address that it has named. A Redis that cannot be asked
-/// is taken for the newest version that sends its handshake, so that no replica is refused on suspicion.
+/// is taken for the oldest version that sends its handshake: a refusal shows in both logs, and a skipped command in neither.
 /// </remarks>
 internal static class ReplicaDialect
 {
@@ -33,7 +33,7 @@ internal static class ReplicaDialect
     };
 
     /// <summary>The dialect of a Redis that could not be asked.</summary>
-    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
+    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
 
     /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)

@@ -40,6 +40,9 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The texts of the master's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
+    /// <inheritdoc cref="StoreLoader.IsFromRedis8"/>
+    public bool IsFromRedis8 => _loader.IsFromRedis8;
+
     /// <summary>After a problem: whether the snapshot holds a type that does not exist here.</summary>
     public bool HasUnsupportedType { get; private set; }
 

@@ -14,14 +14,17 @@ internal sealed class StreamScreen(Dialect dialect)
 {
     /// <summary>A longer key is reported by its beginning.</summary>
     private const int KeyLengthMax = 1024;
-    private const int NameLengthMax = 16;
     private const int PayloadIndex = 3;
     private const int LineEndLength = 2;
+    private const int FooterLength = 10;
 
-    private readonly byte[] _name = new byte[NameLengthMax];
+    private readonly NewerForms _forms = new(dialect);
+    private readonly byte[] _name = new byte[NewerForms.WordLengthMax];
+    private readonly byte[] _word = new byte[NewerForms.WordLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
     private List<byte>? _libraries;
     private int _nameLength;
+    private int _wordLength;
     private int _keyLength;
 
     // The line that is being read: its first byte, 0 before that, and the number in it.
@@ -84,16 +87,46 @@ internal sealed class StreamScreen(Dialect dialect)
         var content = bytes[..(int)Math.Clamp(_left - LineEndLength, 0, taken)];
         if (_index == 0)
             _nameLength += Keep(content, _name.AsSpan(_nameLength));
-        else if (_index == 1)
+        else if (_index == _forms.KeyIndex)
             _keyLength += Keep(content, _key.AsSpan(_keyLength));
-        else if (_index == PayloadIndex && _left == _length + LineEndLength && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)) && !dialect.Reads(content[0]))
-            Stop(Dialects.FeatureOf(content[0]));
+        else if (_forms.Wants(_index))
+            _wordLength += Keep(content, _word.AsSpan(_wordLength));
+        else if (_index == PayloadIndex && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)))
+            ReadPayload(content, _length + LineEndLength - _left);
         _left -= taken;
-        if (_index > 1 && !dialect.Holds(ValueFeature.ValkeyLibrary) && Is("FUNCTION"u8))
+        if (_index > 1 && Is("FUNCTION"u8))
             ReadLibraries(content);
-        if (_left == 0 && _index++ == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
-            Stop(feature);
+        if (_left == 0)
+            EndArgument();
         return taken;
+    }
+
+    private void EndArgument()
+    {
+        if (_index == 0)
+            _forms.Begin(Name);
+        else if (_forms.Wants(_index))
+            _forms.Read(_word.AsSpan(0, _wordLength));
+        if (_index == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
+            Stop(feature);
+        else if (_index >= _forms.KeyIndex && _forms.UnknownOption is { } option)
+            Stop(ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
+        (_index, _wordLength) = (_index + 1, 0);
+    }
+
+    /// <summary>Judges a payload by its type, which is its first byte, and by the low byte of the version in its footer.</summary>
+    private void ReadPayload(ReadOnlySpan<byte> content, long offset)
+    {
+        var versionAt = _length - FooterLength - offset;
+        if (offset == 0 && !dialect.Reads(content[0]))
+        {
+            var feature = Dialects.FeatureOf(content[0]);
+            Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {content[0]}" : null);
+        }
+        else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
+        {
+            Stop(ValueFeature.None, $"RESTORE with RDB version {content[(int)versionAt]}");
+        }
     }
 
     /// <summary>Collects an argument of FUNCTION LOAD or RESTORE, and judges it at its end.</summary>
@@ -107,7 +140,10 @@ internal sealed class StreamScreen(Dialect dialect)
         List<byte[]> sources = [];
         if (!DumpPayload.IsIntact(argument) || !FunctionPayload.TryRead(argument, sources))
             sources = [argument];
-        Obstacle = NewerKey.OfLibraries(sources);
+        else if (!dialect.ReadsVersion(argument[^FooterLength]))
+            Obstacle = new NewerKey([.. "functions"u8], ValueFeature.None) { Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}" };
+        if (!dialect.Holds(ValueFeature.ValkeyLibrary))
+            Obstacle ??= NewerKey.OfLibraries(sources);
     }
 
     private ValueFeature FeatureOfCommand()
@@ -119,7 +155,7 @@ internal sealed class StreamScreen(Dialect dialect)
 
     private bool Is(ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(Name, name);
 
-    private void Stop(ValueFeature feature) => Obstacle = new NewerKey(_key[.._keyLength], feature);
+    private void Stop(ValueFeature feature, string? form = null) => Obstacle = new NewerKey(_key[.._keyLength], feature) { Form = form };
 
     private static int Keep(ReadOnlySpan<byte> content, Span<byte> room)
     {

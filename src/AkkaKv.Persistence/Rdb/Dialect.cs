@@ -47,9 +47,13 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
 
+    /// <summary>The command or option that a replica does not know, if that is the obstacle and not the value.</summary>
+    public string? Form { get; init; }
+
     /// <summary>The key and the reason, in one line of ASCII.</summary>
     public string Reason => Feature switch
     {
+        _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
         ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
         ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} calls server.register_function, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
@@ -101,6 +105,16 @@ public static class Dialects
     public static bool Reads(this Dialect dialect, byte rdbType) => dialect == Dialect.Valkey9
         ? rdbType <= ExpiringHashForms.ValkeyType
         : dialect.Holds(FeatureOf(rdbType));
+
+    /// <summary>Whether a server of this dialect reads a payload with this version in its footer. After 11, Valkey continues with 80.</summary>
+    public static bool ReadsVersion(this Dialect dialect, int rdbVersion) => dialect switch
+    {
+        Dialect.Redis70 => rdbVersion <= 10,
+        Dialect.Redis74 => rdbVersion <= 12,
+        Dialect.Redis88 => rdbVersion <= 14,
+        Dialect.Valkey9 => rdbVersion is <= 11 or 80,
+        _ => true,
+    };
 
     /// <summary>The feature of the value that an entry has now.</summary>
     public static ValueFeature FeatureOf(Entry entry) => FeatureOf(ValueWriter.TypeOf(entry));

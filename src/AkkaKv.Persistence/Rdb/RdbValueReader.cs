@@ -44,7 +44,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
     {
         if (IsValkey && type > RdbValueType.StreamListpacks3)
-            type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownException($"value type {type} cannot be loaded");
+            type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownException($"the key {NewerKey.Quote(key)} of value type {type} cannot be loaded");
         _type = type;
         switch (type)
         {
@@ -73,7 +73,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             case RdbValueType.Module:
                 return TryBeginModule(key, facts, ref cursor);
             default:
-                throw new RdbUnknownException($"value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
+                throw new RdbUnknownException($"the key {NewerKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
         }
     }
 
@@ -117,9 +117,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
-            throw new RdbRefusedException($"a value of the module type \"{name}\", which cannot be loaded") { IsUnsupported = true };
+            throw new RdbRefusedException($"the key {NewerKey.Quote(key)} has a value of the module type \"{name}\", which cannot be loaded") { IsUnsupported = true };
         if (version > type.Version)
-            throw new RdbRefusedException($"a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
+            throw new RdbRefusedException($"the key {NewerKey.Quote(key)} has a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
         _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
         IsInside = true;
         return true;

@@ -36,6 +36,9 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     /// <summary>Names of modules whose data were passed over because they belong to no key.</summary>
     public List<string> SkippedModules { get; } = [];
 
+    /// <summary>Whether Redis 8 or later has written the file. We always name Redis 7.0 in ours.</summary>
+    public bool IsFromRedis8 { get; private set; }
+
     /// <inheritdoc/>
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
@@ -45,6 +48,8 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
             ReplicationOffset = offset;
         else if (name.SequenceEqual(RdbPreamble.HashSeedName) && Utf8Parser.TryParse(value, out ulong seed, out var digits, 'x') && digits == value.Length)
             store.TryReseed(seed);
+        else if (name.SequenceEqual("redis-ver"u8))
+            IsFromRedis8 = Utf8Parser.TryParse(value, out int major, out _) && major >= 8;
         else if (name.SequenceEqual(RdbPreamble.QuorumMembersName))
             QuorumMembers = Encoding.UTF8.GetString(value).Split(',', StringSplitOptions.RemoveEmptyEntries);
         if (!name.SequenceEqual("repl-stream-db"u8))

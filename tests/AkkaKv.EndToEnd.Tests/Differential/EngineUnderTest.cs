@@ -82,6 +82,15 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     /// <summary>Everything propagated so far.</summary>
     public List<Request> Propagated() => PropagatedCommands.Parse(_stream.ToArray());
 
+    /// <summary>Executes a command of a master's stream, and returns what we propagate for it.</summary>
+    public List<Request> Repeat(Request command)
+    {
+        _session.Kind = SessionKind.Master;
+        _stream.Clear();
+        Execute(command);
+        return Propagated();
+    }
+
     public void Append(ReadOnlySpan<byte> bytes) => _stream.Write(bytes);
 
     public void OutputReady()

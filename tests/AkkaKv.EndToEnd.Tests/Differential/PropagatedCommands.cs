@@ -8,6 +8,7 @@ internal static class PropagatedCommands
 {
     // Points in time are taken from two clocks, one after the other; on a busy machine much later.
     private const long ClockToleranceMs = 60_000;
+    private const byte StreamType = 19;
 
     public static List<Request> Parse(byte[] stream)
     {
@@ -55,7 +56,10 @@ internal static class PropagatedCommands
     }
 
     private static bool Same(Request left, Request right) => left.Arguments.Length == right.Arguments.Length
-        && left.Arguments.Zip(right.Arguments).All(pair => Same(pair.First, pair.Second));
+        && left.Arguments.Zip(right.Arguments).Where((_, index) => !IsStreamPayload(left, index)).All(pair => Same(pair.First, pair.Second));
+
+    /// <summary>The payload that stands for an odd XSETID has the times at which consumers were seen.</summary>
+    private static bool IsStreamPayload(Request command, int index) => index == 3 && command.Name == "RESTORE" && command.Arguments[index] is [StreamType, ..];
 
     private static bool Same(byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right)
         || (IsTime(left, out long a) && IsTime(right, out long b) && Math.Abs(a - b) < ClockToleranceMs);

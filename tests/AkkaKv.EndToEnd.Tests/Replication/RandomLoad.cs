@@ -12,7 +12,6 @@ internal sealed class RandomLoad
     private static readonly string[] AcrossDatabases = ["SELECT", "FLUSHALL", "FLUSHDB", "SWAPDB", "MOVE"];
 
     private readonly CommandGenerator[] _clients;
-    private readonly Peer _peer;
 
     /// <param name="peer">Only commands that it knows are drawn.</param>
     /// <param name="seed">The seed.</param>
@@ -27,6 +26,7 @@ internal sealed class RandomLoad
             SortedSetGenerators.All,
             StreamGenerators.All,
             GeoGenerators.All,
+            [.. SortGenerators.All, .. OddForms],
         ];
         if (peer != Peer.Redis70)
         {
@@ -41,7 +41,6 @@ internal sealed class RandomLoad
                 ];
         }
 
-        _peer = peer;
         _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
     }
 
@@ -56,17 +55,24 @@ internal sealed class RandomLoad
         pool => Words($"{pool.Pick("HINCRBY", "HINCRBYFLOAT")} {Hash(pool)} f{pool.Random.Next(8)} 2"),
     ];
 
+    /// <summary>What some servers refuse, although Redis 7.0 accepts it.</summary>
+    private static Generator[] OddForms =>
+    [
+        pool => Words($"LREM l0 {long.MinValue} {pool.Random.Next(20)}"),
+        pool => Words($"ZINCRBY scores 0x{pool.Random.Next(20)} m{pool.Random.Next(20)}"),
+        pool => Words($"ZREMRANGEBYSCORE scores (\t0 \t{pool.Random.Next(9)}"),
+        pool => Words($"XADD ids {pool.Random.Next(4, 6)} f v"),
+        pool => Words("XDEL ids 4 5"),
+        pool => Words($"XSETID ids {pool.Pick("2", "3 MAXDELETEDID 1")}"),
+    ];
+
     /// <summary>Sends each client's next commands; ends when all are answered.</summary>
     public Task RoundAsync(int port) => Task.WhenAll(_clients.Select((client, database) => Task.Run(() =>
     {
         using var connection = new RawConnection(port);
-        var requests = client.Steps(CommandsPerRound).SelectMany(step => step.Requests).Where(IsSent);
+        var requests = client.Steps(CommandsPerRound).SelectMany(step => step.Requests).Where(request => !AcrossDatabases.Contains(request.Name));
         connection.Execute([Request.Of("SELECT", $"{ServerContent.Databases - 1 - database}"), .. requests]);
     })));
-
-    /// <summary>Valkey refuses hexadecimal scores, which we and Redis accept and propagate as they came.</summary>
-    private bool IsSent(Request request) =>
-        !AcrossDatabases.Contains(request.Name) && !(_peer == Peer.Valkey && request.Arguments.Any(argument => argument.AsSpan().IndexOf("0x"u8) >= 0));
 
     private static string Hash(ArgumentPool pool) => pool.Pick("small", "large");
 

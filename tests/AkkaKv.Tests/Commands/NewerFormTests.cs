@@ -20,7 +20,7 @@ public sealed class NewerFormTests : IDisposable
     [InlineData("HSETEX h FXX FIELDS 2 a 5 c 6", "")]
     [InlineData("HSETEX n XX FIELDS 1 a 5", "")]
     [InlineData("HGETEX h PX 7 FIELDS 2 a c", "HPEXPIREAT h 1700000000007 FIELDS 1 a")]
-    [InlineData("HGETEX h PERSIST FIELDS 2 a b", "HPERSIST h FIELDS 1 b")]
+    [InlineData("HGETEX h PERSIST FIELDS 2 a b", "MULTI;HPEXPIREAT h 35184372088832 FIELDS 1 b;HPERSIST h FIELDS 1 b;EXEC")]
     [InlineData("HGETEX h EX 0 FIELDS 2 a c", "HDEL h a")]
     [InlineData("HGETEX h FIELDS 1 a", "")]
     [InlineData("HGETDEL h FIELDS 3 a c b", "HDEL h a b")]

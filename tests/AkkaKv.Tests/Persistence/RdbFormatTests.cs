@@ -84,7 +84,7 @@ public sealed class RdbFormatTests
     public void A_value_type_that_cannot_be_loaded_is_named_with_its_offset()
     {
         var error = Assert.Throws<RdbFormatException>(() => RdbSamples.Read(RdbSamples.Framed([0, 1, (byte)'a', 1, (byte)'b', 8, 1, (byte)'l'])));
-        Assert.Equal("RDB: value type 8 (unassigned) cannot be loaded; the file has Redis's format version 10 at offset 14", error.Message);
+        Assert.Equal("RDB: the key \"l\" of value type 8 (unassigned) cannot be loaded; the file has Redis's format version 10 at offset 14", error.Message);
     }
 
     [Fact]

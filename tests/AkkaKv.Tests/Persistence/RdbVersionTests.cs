@@ -40,6 +40,17 @@ public sealed class RdbVersionTests
     }
 
     [Theory]
+    [InlineData("8.8.0", true)]
+    [InlineData(RdbPreamble.CompatibleVersion, false)]
+    public void A_file_shows_whether_Redis_8_has_written_it(string version, bool isFromRedis8)
+    {
+        using var store = new Store(1, hashSeed: 1);
+        var loader = new StoreLoader(store);
+        loader.OnAux("redis-ver"u8, System.Text.Encoding.ASCII.GetBytes(version));
+        Assert.Equal(isFromRedis8, loader.IsFromRedis8);
+    }
+
+    [Theory]
     [InlineData("REDIS0014", true)]
     [InlineData("REDIS0010", false)]
     public void An_unknown_type_is_damage_unless_the_file_is_new_enough_to_have_it(string header, bool isUnsupported)

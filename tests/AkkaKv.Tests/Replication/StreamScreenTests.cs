@@ -19,6 +19,16 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Redis88, "FUNCTION LOAD REPLACE key\nserver.register_function()", ValueFeature.ValkeyLibrary)]
     [InlineData(Dialect.Valkey9, "XIDMPRECORD key p i 1-1", ValueFeature.StreamState)]
     [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0019payload", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.Redis70, "hsetex key KEEPTTL FIELDS 1 f 1", ValueFeature.None)]
+    [InlineData(Dialect.Redis70, "SET key v ifeq w", ValueFeature.None)]
+    [InlineData(Dialect.Redis70, "RESTORE key 0 \0value\u000e\0checksum", ValueFeature.None)]
+    [InlineData(Dialect.Redis74, "MSETEX 1 key v", ValueFeature.None)]
+    [InlineData(Dialect.Redis74, "HPEXPIREAT key 1 FIELDS 1 f NX", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "BITOP DIFF key a b", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "XADD key NOMKSTREAM MAXLEN = 5 ACKED 1-1 f v", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "ZUNIONSTORE key 1 a AGGREGATE COUNT", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "HSETEX key FIELDS 1 f v KEEPTTL", ValueFeature.None)]
+    [InlineData(Dialect.Redis88, "GEOSEARCHSTORE key g BYPOLYGON 3 0 0 5 0 0 5", ValueFeature.None)]
     public void The_stream_ends_before_the_last_byte_of_an_unknown_command_however_it_is_cut(Dialect dialect, string command, ValueFeature feature)
     {
         var unknown = Encode(command.Split(' '));
@@ -33,11 +43,20 @@ public sealed class StreamScreenTests
     }
 
     [Theory]
-    [InlineData(Dialect.Redis74)]
-    [InlineData(Dialect.Valkey9)]
-    public void What_the_replica_understands_passes(Dialect dialect)
+    [InlineData(Dialect.Redis70, "SET IFEQ IFEQ")]
+    [InlineData(Dialect.Redis70, "BITOP AND DIFF ONE")]
+    [InlineData(Dialect.Redis70, "XADD ACKED MAXLEN = 5 1-1 IDMP ACKED")]
+    [InlineData(Dialect.Redis70, "ZUNIONSTORE t 2 AGGREGATE COUNT")]
+    [InlineData(Dialect.Redis70, "GEOSEARCHSTORE t BYPOLYGON FROMMEMBER BYPOLYGON BYRADIUS 1 m")]
+    [InlineData(Dialect.Redis70, "RESTORE key 0 \0value\n\0checksum")]
+    [InlineData(Dialect.Redis74, "HPEXPIREAT h 1 NX FIELDS 2 FIELDS f")]
+    [InlineData(Dialect.Valkey9, "HPEXPIREAT h 1 FIELDS 1 f")]
+    [InlineData(Dialect.Valkey9, "SET k v IFEQ IFNE")]
+    [InlineData(Dialect.Valkey9, "HSETEX h FIELDS 2 a 1 b 2")]
+    [InlineData(Dialect.Redis88, "HSETEX h FIELDS 1 NX XX")]
+    public void What_the_replica_understands_passes(Dialect dialect, string command)
     {
-        var stream = Encoding.Latin1.GetBytes(Harmless + Encode("HPEXPIREAT", "h", "1", "FIELDS", "1", "f") + Harmless);
+        var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
         Assert.Equal(stream.Length, new StreamScreen(dialect).Pass(stream));
     }
 

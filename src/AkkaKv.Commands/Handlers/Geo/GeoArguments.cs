@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.SortedSets;
-using AkkaKv.Commands.Text;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Geo;
@@ -46,7 +45,7 @@ internal static class GeoArguments
     /// <summary>A radius and its unit.</summary>
     public static bool TryReadCircle(this CommandContext context, int index, ref GeoShape shape)
     {
-        if (!DoubleReader.TryParse(context.Args[index], out double radius))
+        if (!context.TryParseDouble(index, out double radius))
         {
             context.Reply.Error("ERR need numeric radius"u8);
             return false;
@@ -70,13 +69,13 @@ internal static class GeoArguments
     /// <summary>Width, height and their unit.</summary>
     public static bool TryReadBox(this CommandContext context, int index, ref GeoShape shape)
     {
-        if (!DoubleReader.TryParse(context.Args[index], out double width))
+        if (!context.TryParseDouble(index, out double width))
         {
             context.Reply.Error("ERR need numeric width"u8);
             return false;
         }
 
-        if (!DoubleReader.TryParse(context.Args[index + 1], out double height))
+        if (!context.TryParseDouble(index + 1, out double height))
         {
             context.Reply.Error("ERR need numeric height"u8);
             return false;

@@ -10,6 +10,9 @@ internal sealed class ChangedFields(CommandContext context)
     /// <summary>The room for more positions than this is not kept for the next command.</summary>
     private const int KeptMax = 4096;
 
+    /// <summary>A time in the year 3084, which every server accepts for a field.</summary>
+    private const long DistantExpiryMs = 1L << 45;
+
     private List<int> _arguments = [];
 
     public int Count => _arguments.Count;
@@ -86,8 +89,10 @@ internal sealed class ChangedFields(CommandContext context)
     }
 
     /// <summary>Propagates HPERSIST key FIELDS n field….</summary>
+    /// <remarks>Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its file. It obeys HPEXPIREAT at any time, so that goes first.</remarks>
     public void PropagatePersist()
     {
+        PropagateExpiry(DistantExpiryMs);
         BeginCommand("HPERSIST"u8, Count + 2);
         PropagateCountedFields();
     }

@@ -22,7 +22,7 @@ internal static class FieldCounterCommands
         }
 
         long value = 0;
-        if (TryFind(context, entry, field, out Element old, out _) && !old.TryGetInteger(out value))
+        if (TryFind(context, entry, field, out Element old, out long expireAtMs) && !old.TryGetInteger(out value))
         {
             context.Reply.Error("ERR hash value is not an integer"u8);
             return;
@@ -39,6 +39,12 @@ internal static class FieldCounterCommands
         System.Buffers.Text.Utf8Formatter.TryFormat(sum, digits, out int length);
         Store(context, key, entry, digits[..length], "hincrby"u8);
         context.Reply.Integer(sum);
+
+        // Redis 8.8 counts from 0 and drops the expiry if it replays HINCRBY from a file after that time.
+        if (expireAtMs != Database.NoExpiry)
+        {
+            PropagatedForm.SetField(context, key, field, digits[..length], expireAtMs);
+        }
     }
 
     /// <summary>HINCRBYFLOAT key field increment. Replicas receive the result, so that no other arithmetic than the master's counts.</summary>

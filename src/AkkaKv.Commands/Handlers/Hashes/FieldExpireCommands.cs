@@ -61,6 +61,7 @@ internal static class FieldExpireCommands
         {
             context.SignalModified(key);
             changed.Notify("hpersist"u8);
+            changed.PropagatePersist();
         }
     }
 

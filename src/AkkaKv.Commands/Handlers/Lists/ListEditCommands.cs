@@ -92,7 +92,7 @@ internal static class ListEditCommands
             return;
         }
 
-        // Redis 8 refuses the one count that it cannot negate. A replica must still execute it for an older master.
+        // Redis 8 refuses the one count that it cannot negate. A replica must still execute it for an older master. Our replicas get 0, which also removes all.
         if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
         {
             context.Reply.Error(NotNegatable);
@@ -122,6 +122,10 @@ internal static class ListEditCommands
 
             context.SignalModified(key);
             context.SignalChanged(removed - 1);
+            if (count == long.MinValue)
+            {
+                context.Engine.Propagation.Respell(2, 0);
+            }
         }
 
         context.Reply.Integer(removed);

@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
@@ -177,7 +176,7 @@ internal sealed class AggregateRequest
     {
         for (int i = 0; i < Sources.Length; i++)
         {
-            if (!DoubleReader.TryParse(context.Args[first + i], out double weight))
+            if (!context.TryParseDouble(first + i, out double weight))
             {
                 context.Reply.Error("ERR weight value is not a float"u8);
                 return false;

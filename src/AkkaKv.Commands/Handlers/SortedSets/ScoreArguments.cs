@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>Reads scores and the ends of ranges; each writes the error itself when it returns false.</summary>
+/// <summary>Reads scores and the ends of ranges; each TryRead writes the error itself when it returns false.</summary>
 internal static class ScoreArguments
 {
     private static ReadOnlySpan<byte> InvalidScoreRange => "ERR min or max is not a float"u8;
@@ -14,7 +14,7 @@ internal static class ScoreArguments
     /// <summary>A score, increment, coordinate or distance.</summary>
     public static bool TryReadDouble(this CommandContext context, int index, out double value)
     {
-        if (DoubleReader.TryParse(context.Args[index], out value))
+        if (context.TryParseDouble(index, out value))
         {
             return true;
         }
@@ -23,12 +23,25 @@ internal static class ScoreArguments
         return false;
     }
 
+    /// <summary>As <see cref="TryReadDouble"/>, for a caller with an error of its own.</summary>
+    public static bool TryParseDouble(this CommandContext context, int index, out double value)
+    {
+        ReadOnlySpan<byte> text = context.Args[index];
+        if (!DoubleReader.TryParse(text, out value))
+        {
+            return false;
+        }
+
+        RespellUnlessPortable(context, index, text, value);
+        return true;
+    }
+
     /// <summary>A range of scores: "1.5", "(1.5", "-inf".</summary>
     public static bool TryReadScoreRange(this CommandContext context, int minIndex, int maxIndex, out ScoreRange range)
     {
         range = default;
-        if (!TryReadLimit(context.Args[minIndex], out double min, out bool withoutMin)
-            || !TryReadLimit(context.Args[maxIndex], out double max, out bool withoutMax))
+        if (!TryReadLimit(context, minIndex, out double min, out bool withoutMin)
+            || !TryReadLimit(context, maxIndex, out double max, out bool withoutMax))
         {
             context.Reply.Error(InvalidScoreRange);
             return false;
@@ -52,10 +65,26 @@ internal static class ScoreArguments
         return false;
     }
 
-    private static bool TryReadLimit(ReadOnlySpan<byte> text, out double value, out bool excluded)
+    private static bool TryReadLimit(CommandContext context, int index, out double value, out bool excluded)
     {
+        ReadOnlySpan<byte> text = context.Args[index];
         excluded = !text.IsEmpty && text[0] == '(';
-        return DoubleReader.TryParseLimit(excluded ? text[1..] : text, out value);
+        text = excluded ? text[1..] : text;
+        if (!DoubleReader.TryParseLimit(text, out value))
+        {
+            return false;
+        }
+
+        RespellUnlessPortable(context, index, text, value);
+        return true;
+    }
+
+    private static void RespellUnlessPortable(CommandContext context, int index, ReadOnlySpan<byte> text, double value)
+    {
+        if (!DoubleReader.IsPortable(text))
+        {
+            context.Engine.Propagation.Respell(index, value);
+        }
     }
 
     private static bool TryReadLimit(ReadOnlySpan<byte> text, out MemberLimit limit)

@@ -38,9 +38,10 @@ internal static class SortCommands
         }
 
         SortItem[] items = SortSource.Read(context, entry, request, buffer, out (int First, int Count) window);
+        bool hasOddWeight = false;
         if (!request.IsUnsorted)
         {
-            if (!TryWeigh(context, request, items, buffer))
+            if (!TryWeigh(context, request, items, buffer, ref hasOddWeight))
             {
                 context.Reply.Error("ERR One or more scores can't be converted into double"u8);
                 return;
@@ -52,7 +53,8 @@ internal static class SortCommands
         ReadOnlySpan<SortItem> wanted = items.AsSpan(window.First, window.Count);
         if (request.Target > 0)
         {
-            Store(context, request, wanted, buffer);
+            bool sendsResult = hasOddWeight || SortPropagation.HasTie(request, items, window) || SortPropagation.MayReadExpiringField(context, request);
+            Store(context, request, wanted, buffer, sendsResult);
         }
         else
         {
@@ -61,7 +63,7 @@ internal static class SortCommands
     }
 
     /// <summary>Finds what the elements are compared by. False: a weight is no number.</summary>
-    private static bool TryWeigh(CommandContext context, SortRequest request, SortItem[] items, SortBuffer buffer)
+    private static bool TryWeigh(CommandContext context, SortRequest request, SortItem[] items, SortBuffer buffer, ref bool hasOddWeight)
     {
         if (request.IsAlphabetic && request.WeightPattern == 0)
         {
@@ -92,6 +94,7 @@ internal static class SortCommands
             }
 
             allAreNumbers &= isStrict ? DoubleReader.TryParse(weight, out double score) : DoubleReader.TryParseWeight(weight, out score);
+            hasOddWeight |= request.Target > 0 && SortPropagation.IsOdd(weight, score);
             items[i] = items[i] with { Score = score };
         }
 
@@ -123,7 +126,7 @@ internal static class SortCommands
     }
 
     /// <summary>Makes the result a list; what GET does not find is an empty string in it. Everything is found before the target changes: it may be among what is looked up.</summary>
-    private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer)
+    private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer, bool sendsResult)
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];
         var results = new List<SortText>(wanted.Length * Math.Max(request.Gets.Count, 1));
@@ -166,6 +169,11 @@ internal static class SortCommands
             context.SignalModified(target);
             context.SignalChanged(results.Count - 1);
             context.NotifyKeyspaceEvent(KeyspaceEvents.List, "sortstore"u8, target);
+        }
+
+        if (sendsResult && context.Changes > 0)
+        {
+            SortPropagation.PropagateResult(context, target, results);
         }
 
         context.Reply.Integer(results.Count);

@@ -195,8 +195,9 @@ internal static class GroupCommands
     }
 
     /// <summary>Redis 8 lets no group have read more entries than were ever added. Older replicas do not know that, so they are told the result.</summary>
+    /// <remarks>A replica follows its master's rule, whatever version it reports itself.</remarks>
     private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
-        context.Settings.RepliesAsRedis8 ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;
+        (context.IsReplicated ? context.Session.IsFromRedis8 : context.Settings.RepliesAsRedis8) ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;
 
     private static void PropagateCreation(CommandContext context, StreamGroup group)
     {

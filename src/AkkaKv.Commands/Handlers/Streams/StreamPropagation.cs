@@ -1,10 +1,15 @@
+using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>What replicas are told of deliveries: the results, in commands that do not depend on time or on who else reads.</summary>
 internal static class StreamPropagation
 {
+    /// <summary>A larger payload could overflow the output buffer of every replica.</summary>
+    private const long RestoredSizeMax = 32 * 1024 * 1024;
+
     /// <summary>An entry is pending at a consumer since a time, or is not there any more.</summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, StreamId id, long deliveredAtMs, long deliveries)
@@ -54,6 +59,35 @@ internal static class StreamPropagation
         context.PropagateArgument("XDEL"u8);
         context.PropagateArgument(context.Args[1]);
         context.PropagateId(id);
+    }
+
+    /// <summary>
+    /// XSETID has set the last id below <paramref name="deletedBefore"/>, the highest deleted one, which Redis 8 and Valkey refuse. If the command lowers that id too, they take it in two steps.
+    /// Otherwise only RESTORE gives them this state.
+    /// </summary>
+    public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
+    {
+        Entry entry = stream.Entry;
+        if (stream.View.MaxDeletedId != deletedBefore)
+        {
+            context.PropagateInstead(5);
+            context.PropagateArgument("XSETID"u8);
+            context.PropagateArgument(entry.Key);
+            context.PropagateId(deletedBefore);
+            context.PropagateArgument("MAXDELETEDID"u8);
+            context.PropagateId(stream.View.MaxDeletedId);
+            context.PropagateVerbatim();
+        }
+        else if (DumpPayload.SizeOf(entry, compress: false) <= RestoredSizeMax)
+        {
+            context.PropagateInstead(6);
+            context.PropagateArgument("RESTORE"u8);
+            context.PropagateArgument(entry.Key);
+            context.PropagateArgument(entry.ExpireAtMs == Database.NoExpiry ? 0 : entry.ExpireAtMs);
+            context.PropagateArgument(DumpPayload.Create(entry, compress: true).Span);
+            context.PropagateArgument("REPLACE"u8);
+            context.PropagateArgument("ABSTTL"u8);
+        }
     }
 
     /// <summary>A consumer was created.</summary>

@@ -197,7 +197,13 @@ internal static class StreamWriteCommands
             return;
         }
 
+        StreamId deletedBefore = view.MaxDeletedId;
         stream.SetState(id, entriesAdded, maxDeletedId == StreamId.Min ? null : maxDeletedId);
+        if (id < deletedBefore)
+        {
+            context.PropagateIdBelowDeleted(stream, deletedBefore);
+        }
+
         context.SignalChanged();
         context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xsetid"u8, key);
         context.Reply.Ok();

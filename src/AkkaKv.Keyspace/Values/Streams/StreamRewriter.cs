@@ -77,7 +77,9 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
         commands.Argument("ENTRIESADDED"u8);
         commands.Argument(stream.EntriesAdded);
         commands.Argument("MAXDELETEDID"u8);
-        WriteId(stream.MaxDeletedId);
+
+        // XSETID can leave the last id below a deleted one, but every server refuses a command that names both so.
+        WriteId(stream.MaxDeletedId > stream.LastId ? stream.LastId : stream.MaxDeletedId);
     }
 
     private void Write(ReadOnlySpan<byte> key, in StreamGroupPart part, ICommandOutput output)

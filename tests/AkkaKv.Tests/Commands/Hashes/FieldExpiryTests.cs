@@ -157,7 +157,8 @@ public sealed class FieldExpiryTests : IDisposable
 
         Assert.Equal(
             ["HSET h a 1 b 2 c 3", $"HPEXPIREAT h {now + 5000} FIELDS 1 a", $"HPEXPIREAT h {now + 50} NX FIELDS 1 b", "MULTI", "HDEL h a", "HDEL h c", "EXEC",
-                "MULTI", "HSET h b 2.5", $"HPEXPIREAT h {now + 50} FIELDS 1 b", "EXEC", "HPERSIST h FIELDS 1 b", "HSET h b 3"],
+                "MULTI", "HSET h b 2.5", $"HPEXPIREAT h {now + 50} FIELDS 1 b", "EXEC",
+                "MULTI", "HPEXPIREAT h 35184372088832 FIELDS 1 b", "HPERSIST h FIELDS 1 b", "EXEC", "HSET h b 3"],
             _node.Propagated);
     }
 

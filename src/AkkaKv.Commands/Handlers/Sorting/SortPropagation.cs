@@ -1,0 +1,68 @@
+using AkkaKv.Commands.Text;
+
+namespace AkkaKv.Commands.Handlers.Sorting;
+
+/// <summary>SORT … STORE is propagated as it came, unless another server could refuse it or store something else. Then its result is propagated.</summary>
+internal static class SortPropagation
+{
+    // Keeps each propagated command small, however large the result is.
+    private const int ElementsPerCommand = 512;
+
+    /// <summary>Whether some server refuses this weight. For strtod a subnormal number is out of range.</summary>
+    public static bool IsOdd(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
+
+    /// <summary>Whether a wanted element has the weight of its neighbour. Only BY with ALPHA leaves the order of such elements to the server.</summary>
+    public static bool HasTie(SortRequest request, SortItem[] sorted, (int First, int Count) window)
+    {
+        if (request.IsUnsorted || !request.IsAlphabetic || request.WeightPattern == 0)
+        {
+            return false;
+        }
+
+        for (int i = Math.Max(window.First, 1); i <= window.First + window.Count && i < sorted.Length; i++)
+        {
+            if (sorted[i - 1].Weight.Bytes.SequenceEqual(sorted[i].Weight.Bytes))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a pattern may name a hash field that expires. Redis does not find that field if it replays the command after the expiry.</summary>
+    public static bool MayReadExpiringField(CommandContext context, SortRequest request)
+    {
+        if (context.Database.ExpiringHashCount == 0)
+        {
+            return false;
+        }
+
+        bool namesField = request.WeightPattern > 0 && NamesField(context.Args[request.WeightPattern]);
+        foreach (int pattern in request.Gets)
+        {
+            namesField |= NamesField(context.Args[pattern]);
+        }
+
+        return namesField;
+    }
+
+    /// <summary>Propagates DEL and RPUSH.</summary>
+    public static void PropagateResult(CommandContext context, ReadOnlySpan<byte> target, List<SortText> results)
+    {
+        context.PropagateInstead("DEL"u8, target);
+        for (int i = 0; i < results.Count; i++)
+        {
+            if (i % ElementsPerCommand == 0)
+            {
+                context.PropagateInstead(2 + Math.Min(ElementsPerCommand, results.Count - i));
+                context.PropagateArgument("RPUSH"u8);
+                context.PropagateArgument(target);
+            }
+
+            context.PropagateArgument(results[i].Bytes);
+        }
+    }
+
+    private static bool NamesField(ReadOnlySpan<byte> pattern) => pattern.IndexOf("->"u8) >= 0;
+}
