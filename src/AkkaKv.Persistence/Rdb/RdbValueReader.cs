@@ -117,13 +117,15 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
-            throw new RdbRefusedException($"the key {NewerKey.Quote(key)} has a value of the module type \"{name}\", which cannot be loaded") { IsUnsupported = true };
+            throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true };
         if (version > type.Version)
-            throw new RdbRefusedException($"the key {NewerKey.Quote(key)} has a value of the module type \"{name}\" in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
+            throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
         _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
         IsInside = true;
         return true;
     }
+
+    private static string Describe(ReadOnlySpan<byte> key, string module) => $"the key {NewerKey.Quote(key)} has a value of the module type \"{module}\"";
 
     private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
     {

@@ -26,7 +26,6 @@ internal sealed class RandomLoad
             SortedSetGenerators.All,
             StreamGenerators.All,
             GeoGenerators.All,
-            [.. SortGenerators.All, .. OddForms],
         ];
         if (peer != Peer.Redis70)
         {
@@ -41,6 +40,7 @@ internal sealed class RandomLoad
                 ];
         }
 
+        families = [.. families, [.. SortGenerators.All, .. OddForms]];
         _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
     }
 

@@ -85,6 +85,16 @@ public sealed class MovedKeyTests : IDisposable
     }
 
     [Fact]
+    public void A_large_stream_keeps_a_last_id_that_is_below_a_deleted_one()
+    {
+        string text = new('x', 100_000);
+        Write(100, i => $"XADD hello {i + 1}-1 text {text}");
+        Write("XADD hello 900-1 f v", "XDEL hello 900-1", "XSETID hello 500-7");
+        MoveAll();
+        AssertSame("XADD hello 500-* f v");
+    }
+
+    [Fact]
     public void The_replicas_of_the_target_get_pending_entries_that_were_deleted()
     {
         using TestNode replica = NodeOf("b", First, Begun);
