@@ -190,6 +190,7 @@ public static class Setting
     public static readonly Setting<long> ReplBacklogTtlSeconds = Row("repl-backlog-ttl", Number(0), 3600);
     public static readonly Setting<TimeSpan> FullSyncDelay = Row("repl-diskless-sync-delay", Seconds(0), TimeSpan.Zero, "akkakv.replication.full-sync-delay");
     public static readonly Setting<int> FullSyncReplicas = Row("repl-diskless-sync-max-replicas", Whole(0), 0, "akkakv.replication.full-sync-replicas");
+    public static readonly Setting<bool> AssumeNewestRedis = Row("repl-assume-newest-redis", YesNo, false, "akkakv.replication.assume-newest-redis");
     public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v);
     public static readonly Setting<string> ReplicaOf =
         Row("replicaof", MasterAddress, "", "akkakv.replication.replicaof", Fixed | OfOneNode | SeveralWords | AlwaysWritten, alias: "slaveof");

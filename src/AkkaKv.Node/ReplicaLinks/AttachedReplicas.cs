@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.CompilerServices;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Node.Durability;
@@ -83,6 +84,8 @@ internal sealed class AttachedReplicas
 
     private long Now => _context.MonotonicMs;
 
+    private bool AssumesNewestRedis => _context.Engine.Settings.Get(Setting.AssumeNewestRedis);
+
     private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);
 
     /// <summary>What the session's client told about itself as a replica.</summary>
@@ -123,7 +126,7 @@ internal sealed class AttachedReplicas
             session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic)
         {
             Name = name,
-            Dialect = dialect ?? ReplicaDialect.Guess(handshake),
+            Dialect = dialect ?? ReplicaDialect.Guess(handshake, AssumesNewestRedis),
         };
         var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
@@ -151,7 +154,7 @@ internal sealed class AttachedReplicas
         }
 
         feed.Dialect = dialect ?? feed.Dialect;
-        if (dialect is null)
+        if (dialect is null && !AssumesNewestRedis)
             Refusals.Guessed(feed);
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {

@@ -33,7 +33,12 @@ internal static class ReplicaDialect
     };
 
     /// <summary>The dialect of a Redis that could not be asked.</summary>
-    public static Dialect Guess(ReplicaHandshake handshake) => handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
+    public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
+    {
+        if (assumeNewest)
+            return handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
+        return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
+    }
 
     /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)

@@ -22,7 +22,7 @@ public sealed class ConfigDifferentialTests
     public void The_parameters_are_those_of_the_three_servers_and_our_own()
     {
         using TestNode node = new();
-        HashSet<string> listed = ["quorum-nodes", "quorum-reply-timeout", "redis-version"];
+        HashSet<string> listed = ["quorum-nodes", "quorum-reply-timeout", "redis-version", "repl-assume-newest-redis"];
         HashSet<string> hidden = [];
         string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
         foreach (Peer peer in (Peer[])[Peer.Redis70, Peer.Redis88, Peer.Valkey])

@@ -8,12 +8,13 @@ namespace AkkaKv.Tests.Replication;
 public sealed class ReplicaDialectTests
 {
     [Theory]
-    [InlineData("psync2", Dialect.Redis70)]
-    [InlineData("rdb-channel-repl", Dialect.Redis74)]
-    public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake(string ability, Dialect expected)
+    [InlineData("psync2", Dialect.Redis70, Dialect.Redis74)]
+    [InlineData("rdb-channel-repl", Dialect.Redis74, Dialect.Redis88)]
+    public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake_unless_configured_otherwise(string ability, Dialect oldest, Dialect newest)
     {
         var handshake = new ReplicaHandshake();
         handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
-        Assert.Equal(expected, ReplicaDialect.Guess(handshake));
+        Assert.Equal(oldest, ReplicaDialect.Guess(handshake, assumeNewest: false));
+        Assert.Equal(newest, ReplicaDialect.Guess(handshake, assumeNewest: true));
     }
 }
