@@ -49,8 +49,10 @@ public sealed class StackExchangeRedisAtVersion8Tests
                 Assert.True(works(), $"{features} in {protocol}");
             }
 
+            // ReplicaCommands has no synchronous form, and ClusterSlotStats needs a cluster.
+            await server.ReplicaOfAsync(null!);
             IEnumerable<string> turnedOn = typeof(RedisFeatures).GetProperties().Where(feature => feature.GetValue(server.Features) is true).Select(feature => feature.Name);
-            Assert.Equal(["ClusterSlotStats"], turnedOn.Except(uses.SelectMany(use => use.Features.Split(' '))));
+            Assert.Equal(["ClusterSlotStats", "ReplicaCommands"], turnedOn.Except(uses.SelectMany(use => use.Features.Split(' '))).Order(StringComparer.Ordinal));
         }
     }
 
@@ -102,11 +104,17 @@ public sealed class StackExchangeRedisAtVersion8Tests
         ("Scripting ScriptingDatabaseSafe ReadOnlyScripts", () => db.StringSet("k", 7) && db.ScriptEvaluate("redis.call('SELECT', 1)").IsNull
             && (int)db.ScriptEvaluateReadOnly("return redis.call('GET', KEYS[1])", [new RedisKey("k")]) == 7),
         ("ExecAbort", () => IsAborted(db.CreateTransaction())),
-        ("SwapDB", () => db.StringSet("k", "a") && server.SwapDatabasesAsync(0, 1).Wait(Patience) && server.DatabaseSize(1) == 1),
-        ("ReplicaCommands", () => server.ReplicaOfAsync(null!).Wait(Patience)),
-        ("ShardedPubSub PingOnSubscriber", () => subscriber.SubscribeAsync(RedisChannel.Sharded("news")).Wait(Patience) && subscriber.Ping() < Patience
+        ("SwapDB", () => db.StringSet("k", "a") && Returns(() => server.SwapDatabases(0, 1)) && server.DatabaseSize(1) == 1),
+        ("ShardedPubSub PingOnSubscriber", () => Returns(() => subscriber.Subscribe(RedisChannel.Sharded("news"))) && subscriber.Ping() < Patience
             && subscriber.Publish(RedisChannel.Sharded("news"), "a") > 0),
     ];
+
+    /// <summary>For a call that reports a failure only by throwing.</summary>
+    private static bool Returns(Action call)
+    {
+        call();
+        return true;
+    }
 
     private static bool IsAborted(ITransaction transaction)
     {
