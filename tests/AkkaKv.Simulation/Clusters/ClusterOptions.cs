@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Workloads;
@@ -43,6 +44,9 @@ internal sealed record ClusterOptions
     public long MaxMemoryBytes { get; init; }
 
     public EvictionPolicy Eviction { get; init; }
+
+    /// <summary>LRM takes the place of LRU. It may evict the same keys.</summary>
+    public bool EvictsByModification { get; init; }
 
     /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>
     public IReadOnlyList<string> DataTuning { get; init; } = [];
@@ -102,6 +106,7 @@ internal sealed record ClusterOptions
         .. AppendFsync is null ? (string[])["no-aof"] : ["aof", $"fsync-{AppendFsync}"],
         .. MaxMemoryBytes > 0 ? (string[])["maxmemory"] : [],
         Eviction.ToString(),
+        .. EvictsByModification ? (string[])["lrm"] : [],
         HasPassword ? "password" : "no-password",
         .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
         .. HasExporter ? (string[])["exporter"] : [],
@@ -110,19 +115,23 @@ internal sealed record ClusterOptions
         .. Workload.Features,
     ];
 
+    public IEnumerable<string> CommonSettings => Workload.RedisVersion == RedisVersion.Redis88 ? ["redis-version=8.8"] : [];
+
     public IEnumerable<string> DataSettings =>
     [
         $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",
         $"persistence.appendfsync={AppendFsync ?? "everysec"}",
         $"keyspace.max-memory={MaxMemoryBytes}",
-        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-lru", EvictionPolicy.AllKeysLru => "allkeys-lru", EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",
+        $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-" + Recency, EvictionPolicy.AllKeysLru => "allkeys-" + Recency, EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",
         .. DataTuning,
     ];
 
     public IEnumerable<string> SentinelSettings =>
         [$"sentinel.master-defaults.down-after={DownAfterMs}ms", $"sentinel.master-defaults.quorum={(Sentinels / 2) + 1}", .. SentinelTuning];
 
-    public static ClusterOptions Draw(SimulationRandom random)
+    private string Recency => EvictsByModification ? "lrm" : "lru";
+
+    public static ClusterOptions Draw(ulong seed, SimulationRandom random)
     {
         var layout = random.Pick(Layout.OneMaster, Layout.OneMaster, Layout.DeclaredShards, Layout.DeclaredShards, Layout.FoundShards);
         var hasQuorum = layout == Layout.FoundShards || random.Chance(0.85);
@@ -155,7 +164,8 @@ internal sealed record ClusterOptions
             HasCongestedReplication = hasQuorum && random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
-        return DrawRareEvents(options, random);
+        options = DrawRareEvents(options, random);
+        return PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
     }
 
     public override string ToString() =>
@@ -176,6 +186,12 @@ internal sealed record ClusterOptions
             HasCarelessRollback = random.Chance(0.05) && options is { Layout: not Layout.FoundShards, HasQuorum: true, AppendFsync: not null },
         };
     }
+
+    private static ClusterOptions DrawNewerFeatures(ClusterOptions options, SimulationRandom random) => !random.Chance(1.0 / 3) ? options : options with
+    {
+        EvictsByModification = random.Chance(0.5) && options.Eviction is EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLru,
+        Workload = options.Workload with { HasNewerCommands = true, RedisVersion = random.Pick(RedisVersion.Redis70, RedisVersion.Redis88) },
+    };
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

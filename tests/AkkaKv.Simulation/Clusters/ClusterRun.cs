@@ -56,7 +56,7 @@ internal sealed class ClusterRun
     public static ClusterOutcome Run(ulong seed, TraceLevel trace = TraceLevel.Events, IReadOnlyList<string>? faults = null)
     {
         var random = new SimulationRandom(seed);
-        using var world = new ClusterWorld(ClusterOptions.Draw(random.Fork()), random, trace);
+        using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, trace);
         var run = new ClusterRun(world, faults);
         world.Trace.Note("world", $"{world.Options}\n{run._faults}");
         InvariantViolation? violation;
@@ -83,7 +83,7 @@ internal sealed class ClusterRun
     public static IReadOnlySet<string> FeaturesOf(ulong seed)
     {
         var random = new SimulationRandom(seed);
-        using var world = new ClusterWorld(ClusterOptions.Draw(random.Fork()), random, TraceLevel.None);
+        using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, TraceLevel.None);
         var run = new ClusterRun(world, null);
         return new HashSet<string>([.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? []], StringComparer.OrdinalIgnoreCase);
     }

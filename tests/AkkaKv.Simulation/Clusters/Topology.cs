@@ -59,7 +59,7 @@ internal sealed class Topology
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
-    public IReadOnlyList<string> SettingsOf(Host host) => [.. Common(host.Plan).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
+    public IReadOnlyList<string> SettingsOf(Host host) => [.. Common(host.Plan).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 

@@ -8,9 +8,10 @@ namespace AkkaKv.Simulation.Workloads;
 internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace) : IDisposable
 {
     private const long CachePauseMs = 300;
+    private const long ProducerPauseMs = 200;
 
     private readonly WorkloadContext _context = new(options, target, network, queue, trace);
-    private readonly ReferenceEngine _reference = new(target.UnixStartMs);
+    private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
 
     /// <summary>The writes that were acknowledged.</summary>
@@ -29,6 +30,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     {
         foreach (var kind in options.Kinds)
             Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
+        if (options.HasNewerCommands)
+            new IdempotentProducer(_context, random.Fork()).Start(ProducerPauseMs);
     }
 
     /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
@@ -118,8 +121,11 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         subscriber.Start();
     }
 
-    private static DataShape[] ShapesOf(WorkloadKind kind) => kind switch
+    private DataShape[] ShapesOf(WorkloadKind kind) => kind switch
     {
+        WorkloadKind.Strings when options.HasNewerCommands => [NewerShapes.Counter, NewerShapes.Texts, DataShapes.Text],
+        WorkloadKind.Hashes when options.HasNewerCommands => [NewerShapes.Hash],
+        WorkloadKind.Streams when options.HasNewerCommands => [NewerShapes.Stream],
         WorkloadKind.Strings => [DataShapes.Counter, DataShapes.Text],
         WorkloadKind.Hashes => [DataShapes.Hash],
         WorkloadKind.Lists => [DataShapes.Lists],

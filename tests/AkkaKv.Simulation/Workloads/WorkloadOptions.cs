@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
@@ -60,10 +61,18 @@ internal sealed record WorkloadOptions
     /// <summary>About how much <see cref="WorkloadKind.Cache"/> writes in a minute. To cause eviction, maxmemory must leave less room.</summary>
     public int CacheBytes { get; init; } = 3 << 20;
 
+    /// <summary>Clients also use commands of Redis 8.8 and Valkey 9.1.</summary>
+    public bool HasNewerCommands { get; init; }
+
+    /// <summary>The version by which all nodes and the reference reply.</summary>
+    public RedisVersion RedisVersion { get; init; }
+
     /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
     public IEnumerable<string> Features =>
     [
         .. Kinds.Select(kind => kind.ToString()),
+        HasNewerCommands ? "newer-commands" : "older-commands",
+        RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],
         .. TimeoutMaxMs >= 8000 ? (string[])["patient-clients"] : [],
     ];
@@ -87,5 +96,5 @@ internal sealed record WorkloadOptions
     }
 
     public override string ToString() =>
-        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}";
+        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}";
 }

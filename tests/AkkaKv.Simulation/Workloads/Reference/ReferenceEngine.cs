@@ -18,11 +18,11 @@ internal sealed class ReferenceEngine : IDisposable
     private readonly ClientSession _session;
     private readonly long _nowMs;
 
-    public ReferenceEngine(long unixTimeMs)
+    public ReferenceEngine(long unixTimeMs, RedisVersion version = RedisVersion.Redis70)
     {
         var host = new EngineHost();
         _nowMs = unixTimeMs;
-        _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        _engine = new CommandEngine(_store, new ServerSettings { RedisVersion = version }, host, host, host, randomSeed: 1);
         _session = _engine.Connect(host, "reference:1", "reference:2", _nowMs);
     }
 

@@ -59,13 +59,17 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
     {
         if (ReferenceEquals(_holder, grant))
             _holder = null;
-        client.Send(Request.Write("EVAL", Release, "1", _key, token), answer =>
+        client.Send(ReleaseOf(token), answer =>
         {
             if (answer.Outcome == Outcome.Executed && answer.Result.Integer != 1 && IsInForce(grant))
                 throw new InvariantViolation("lock", $"{_key}: {answer}, but this client still held the lock: {grant}");
             next();
         });
     }
+
+    private Request ReleaseOf(string token) => context.Options.HasNewerCommands
+        ? random.Pick(Request.Write("DELEX", _key, "IFEQ", token), Request.Write("DELIFEQ", _key, token))
+        : Request.Write("EVAL", Release, "1", _key, token);
 
     private bool IsInForce(Answer grant) =>
         context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs) && !context.Target.MayEvict(hasExpiry: true);

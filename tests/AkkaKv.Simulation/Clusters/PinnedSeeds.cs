@@ -1,0 +1,14 @@
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>Regression seeds that must keep their worlds.</summary>
+internal static class PinnedSeeds
+{
+    /// <summary>These never draw the newer commands. Adding a seed can change its world, so new failures go into <see cref="Tests.ClusterTests"/>.</summary>
+    public static IReadOnlyList<ulong> WithOlderCommands { get; } =
+    [
+        73, 363, 499, 531, 684, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133, 400045, 500185,
+        500214, 501035, 501184, 510036, 510538, 520131, 530044, 530066, 540188, 545218, 610591, 611113, 620182, 640313, 640495, 641148, 641411,
+        650294, 652415, 652553, 652844, 652900, 661329, 690299, 690583, 691613, 720362, 720550, 720620, 721429, 721806, 740011,
+        750170, 810212, 840985, 860214,
+    ];
+}

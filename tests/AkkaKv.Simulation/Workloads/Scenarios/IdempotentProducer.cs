@@ -1,0 +1,66 @@
+using System.Globalization;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>Sends each message by XADD IDMP until it is acknowledged, and some again later. The stream must have it once, with the id of every reply.</summary>
+internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+{
+    /// <summary>Below the default of <c>stream-idmp-maxsize</c>, so that no id is displaced.</summary>
+    private const int MessagesPerName = 50;
+
+    /// <summary>Safely below the default of <c>stream-idmp-duration</c>, after which a message may be added again.</summary>
+    private const long RememberedMs = 90_000;
+    private const int RepeatDistanceMax = 20;
+
+    private readonly string _key = context.NewTag() + ":messages";
+    private readonly Client _client = new(context, random, "idempotent");
+
+    /// <summary>The attempts of each message that have ended.</summary>
+    private readonly List<List<Answer>> _messages = [[]];
+
+    public IReadOnlyList<string> Keys => [_key];
+
+    public IEnumerable<Request> FinalReads => [Request.Read("XRANGE", _key, "-", "+")];
+
+    public void Start(long meanPauseMs)
+    {
+        context.Checked.Add(this);
+        context.Repeat(random, meanPauseMs, Send);
+    }
+
+    public void CheckFinal(Answer answer)
+    {
+        if (context.Target.MayEvict(hasExpiry: false))
+            return;
+        var entries = answer.Result.Items.ToLookup(entry => entry[1][1].Text, entry => entry[0].Text);
+        foreach (var (number, attempts) in _messages.Index())
+        {
+            if (attempts.Count == 0 || context.MayHaveLostSince(attempts[0].SentMs))
+                continue;
+            var ids = entries[$"m{number}"].ToList();
+            if (attempts.Find(attempt => attempt.Outcome == Outcome.Executed && !ids.Contains(attempt.Result.Text)) is { } lost)
+                throw Violation($"{lost}, but the stream has no such entry");
+            if (ids.Zip(ids.Skip(1)).Any(pair => TimeOf(pair.Second) - TimeOf(pair.First) < RememberedMs - context.ClockMarginMs))
+                throw Violation($"one message has the entries {string.Join(", ", ids)}: {string.Join("; ", attempts.TakeLast(5))}");
+        }
+    }
+
+    private static long TimeOf(string id) => long.Parse(id.Split('-')[0], CultureInfo.InvariantCulture);
+
+    private void Send(Action next)
+    {
+        // Few faults fall between an execution and its reply, so acknowledged messages are repeated, too.
+        var newest = _messages.Count - 1;
+        var number = random.Chance(0.3) ? (int)random.Between(Math.Max(0, newest - RepeatDistanceMax), newest) : newest;
+        _client.Send(Request.Write("XADD", _key, "IDMP", $"p{number / MessagesPerName}", $"m{number}", "*", "message", $"m{number}"), answer =>
+        {
+            _messages[number].Add(answer);
+            if (number == newest && answer.Outcome == Outcome.Executed)
+                _messages.Add([]);
+            next();
+        });
+    }
+
+    private InvariantViolation Violation(string problem) => new("idempotence", $"{_key}: {problem}");
+}
