@@ -43,6 +43,7 @@ public readonly unsafe ref struct StreamEditor
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(id, Root->LastId);
         _place.BeginChange();
+        RemoveEmptyNodesFrom(id);
         BeforeChange(Nodes.Last);
         var before = Heap.UsedBytes;
         StreamAppender.Append(Nodes, Heap, _place.Limits, id, fields);
@@ -170,7 +171,7 @@ public readonly unsafe ref struct StreamEditor
     }
 
     /// <summary>
-    /// Adds a whole node behind all others, as a file has it: a listpack that has been checked, and whose ids all are larger than those there are. Afterwards
+    /// Adds a whole node behind all others, as a file has it: a listpack that has been checked, and whose live ids are larger than those there are. Afterwards
     /// <see cref="SetState"/> has to be told what the file remembers.
     /// </summary>
     /// <param name="masterId">The id to which the ids in the node are relative.</param>
@@ -179,6 +180,14 @@ public readonly unsafe ref struct StreamEditor
     public void AddNode(StreamId masterId, ReadOnlySpan<byte> pack, int count)
     {
         _place.BeginChange();
+        var node = new StreamNode(pack, masterId);
+        if (node.FirstLiveId is { } first && first < masterId)
+        {
+            pack = node.Rebased(first);
+            masterId = first;
+            RemoveEmptyNodesFrom(first);
+        }
+
         var before = Heap.UsedBytes;
         Nodes.Insert(masterId, StreamBlock.Create(Heap, pack).Address);
         var isFirst = Root->Length == 0 && count > 0;
@@ -274,6 +283,21 @@ public readonly unsafe ref struct StreamEditor
     {
         if (Root->SnapshotLink != 0 && place.Exists)
             Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(place.Value));
+    }
+
+    /// <summary>
+    /// Keeps the nodes in order before an id is added that is above all live ones. A trim can leave nodes of deleted entries only, and XSETID can set the last id below those.
+    /// No live id is below its node's, so every node from this id on is such a one.
+    /// </summary>
+    private void RemoveEmptyNodesFrom(StreamId id)
+    {
+        while (Nodes.Last is { Exists: true } last && last.Id >= id)
+        {
+            BeforeChange(last);
+            var before = Heap.UsedBytes;
+            RemoveNode(last);
+            Root->Bytes += Heap.UsedBytes - before;
+        }
     }
 
     private void RemoveNode(IdPlace place)

@@ -96,10 +96,55 @@ internal readonly ref struct StreamNode
         }
     }
 
+    /// <summary>The id of the first entry that is not deleted.</summary>
+    public StreamId? FirstLiveId
+    {
+        get
+        {
+            if (Count == 0)
+                return null;
+            var entry = EntryAt(EntriesAt);
+            while (entry.IsDeleted)
+                entry = EntryAt(Behind(entry));
+            return entry.Id;
+        }
+    }
+
+    /// <summary>A copy without the deleted entries, whose ids are relative to another id. After XSETID, Redis can write a node with entries below its own id, which no search would find.</summary>
+    public ReadOnlySpan<byte> Rebased(StreamId masterId)
+    {
+        var buffer = new byte[Pack.Length + (2L * (Count + 1) * ListpackEntry.MaxIntegerSize)];
+        Listpack.Initialize(buffer);
+        var copy = new ListpackAppender(buffer);
+        copy.Add(Count);
+        copy.Add(0);
+        CopyElements(Listpack.Previous(Pack, FieldsAt), EntriesAt, ref copy);
+        for (var at = EntriesAt; at >= 0;)
+        {
+            var entry = EntryAt(at);
+            at = Behind(entry);
+            if (entry.IsDeleted)
+                continue;
+            copy.Add(entry.Flags);
+            copy.Add((long)(entry.Id.Ms - masterId.Ms));
+            copy.Add((long)(entry.Id.Sequence - masterId.Sequence));
+            CopyElements(Skip(Pack, entry.At, 3), at < 0 ? Pack.Length - 1 : at, ref copy);
+        }
+
+        copy.Finish();
+        return buffer.AsSpan(0, Listpack.TotalBytes(buffer));
+    }
+
     public static long IntegerAt(ReadOnlySpan<byte> pack, int at)
     {
         Listpack.Get(pack, at).TryGetInteger(out var integer);
         return integer;
+    }
+
+    private void CopyElements(int start, int end, ref ListpackAppender copy)
+    {
+        for (var at = start; at < end; at = Listpack.Behind(Pack, at))
+            copy.Add(Listpack.Get(Pack, at));
     }
 
     private static int Skip(ReadOnlySpan<byte> pack, int at, int count)

@@ -46,13 +46,17 @@ public ref struct StreamRange
 
             _entry = _node.EntryAt(_next);
             _next = _backwards ? _node.Before(_next) : _node.Behind(_entry);
+
+            // A deleted entry cannot end the range: after XSETID, lower ids may follow it.
+            if (_entry.IsDeleted)
+                continue;
             if (_backwards ? _entry.Id < _first : _entry.Id > _last)
             {
                 _place = default;
                 return false;
             }
 
-            if (!_entry.IsDeleted && _entry.Id >= _first && _entry.Id <= _last)
+            if (_entry.Id >= _first && _entry.Id <= _last)
                 return true;
         }
 

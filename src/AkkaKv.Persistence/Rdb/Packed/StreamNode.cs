@@ -24,7 +24,8 @@ internal ref struct StreamNode
         _at = Listpack.First(listpack);
     }
 
-    /// <summary>Checks a listpack that is well-formed as such, and that its ids ascend from <paramref name="last"/>, which it moves on.</summary>
+    /// <summary>Checks a listpack that is well-formed as such, and that each id is above <paramref name="last"/>, the last live one, which it moves on.</summary>
+    /// <remarks>A deleted id sets no limit: XSETID lets lower ones follow it.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
 
@@ -36,13 +37,12 @@ internal ref struct StreamNode
         var (liveSeen, deletedSeen) = (0L, 0L);
         while (_at >= 0)
         {
-            if (!TryEntry(masterFields, master, out var id, out var isDeleted) || id.CompareTo(last ?? default) <= (last is null ? -1 : 0))
+            if (!TryEntry(masterFields, master, out var id, out var isDeleted) || (last is { } before && id.CompareTo(before) <= 0))
                 return -1;
-            last = id;
             if (isDeleted)
                 deletedSeen++;
             else
-                liveSeen++;
+                (last, liveSeen) = (id, liveSeen + 1);
         }
 
         return live == liveSeen && deleted == deletedSeen ? (int)live : -1;
