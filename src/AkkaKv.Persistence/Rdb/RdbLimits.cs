@@ -6,4 +6,7 @@ namespace AkkaKv.Persistence.Rdb;
 public sealed record RdbLimits(int StringLengthMax = 512 * 1024 * 1024, bool VerifyChecksum = true)
 {
     public static RdbLimits Default { get; } = new();
+
+    /// <summary>Longest node of a list or stream. A node is saved as one string, and holds a whole element or entry (up to 1 GB) with its headers.</summary>
+    public long NodeLengthMax => Math.Min(3L * StringLengthMax, Array.MaxLength);
 }

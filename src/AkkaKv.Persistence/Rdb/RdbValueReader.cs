@@ -212,14 +212,18 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 
     private bool TryQuicklistNode(ref RdbCursor cursor)
     {
-        if (!cursor.TryNumber(out var container) || !_first.TryRead(ref cursor, out var node))
+        if (!cursor.TryNumber(out var container))
             return false;
         switch (container)
         {
             case PlainNode:
-                sink.OnElement(node);
+                if (!_first.TryRead(ref cursor, out var element))
+                    return false;
+                sink.OnElement(element);
                 return true;
             case PackedNode:
+                if (!_first.TryReadNode(ref cursor, out var node))
+                    return false;
                 _packed.AddListpackToList(node);
                 return true;
             default:

@@ -84,7 +84,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
     private bool TryNode(ref RdbCursor cursor)
     {
-        if (!_first.TryRead(ref cursor, out var id) || !_second.TryRead(ref cursor, out var listpack))
+        if (!_first.TryRead(ref cursor, out var id) || !_second.TryReadNode(ref cursor, out var listpack))
             return false;
         if (id.Length != IdSize)
             throw new RdbRefusedException("a stream with a node whose id is not one");

@@ -14,14 +14,19 @@ internal sealed class StringReader(RdbLimits limits)
 
     /// <summary>A string. Its declared length is checked before anything is done for it.</summary>
     /// <exception cref="RdbRefusedException">It is longer than allowed, or damaged.</exception>
-    public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value)
+    public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.StringLengthMax, out value);
+
+    /// <summary>The same for a node of a list or stream, which may be longer.</summary>
+    public bool TryReadNode(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.NodeLengthMax, out value);
+
+    private bool TryRead(ref RdbCursor cursor, long lengthMax, out ReadOnlySpan<byte> value)
     {
         value = default;
         if (!cursor.TryLength(out var length, out var isEncoding))
             return false;
         if (!isEncoding)
         {
-            CheckLength(length);
+            CheckLength(length, lengthMax);
             return cursor.TryBytes((long)length, out value);
         }
 
@@ -33,7 +38,7 @@ internal sealed class StringReader(RdbLimits limits)
                 value = Integer(integer);
                 return true;
             case RdbStringEncoding.Lzf:
-                return TryCompressed(ref cursor, out value);
+                return TryCompressed(ref cursor, lengthMax, out value);
             default:
                 throw new RdbRefusedException($"unknown string encoding {length}");
         }
@@ -51,13 +56,13 @@ internal sealed class StringReader(RdbLimits limits)
         return _integer.AsSpan(0, length);
     }
 
-    private bool TryCompressed(ref RdbCursor cursor, out ReadOnlySpan<byte> value)
+    private bool TryCompressed(ref RdbCursor cursor, long lengthMax, out ReadOnlySpan<byte> value)
     {
         value = default;
         if (!cursor.TryNumber(out var compressedLength) || !cursor.TryNumber(out var length))
             return false;
-        CheckLength(compressedLength);
-        CheckLength(length);
+        CheckLength(compressedLength, lengthMax);
+        CheckLength(length, lengthMax);
         if (length > compressedLength * Lzf.MaxExpansion)
             throw new RdbRefusedException($"a compressed string of {compressedLength} bytes that claims to hold {length}");
         if (!cursor.TryBytes((long)compressedLength, out var compressed))
@@ -71,9 +76,9 @@ internal sealed class StringReader(RdbLimits limits)
         return true;
     }
 
-    private void CheckLength(ulong length)
+    private static void CheckLength(ulong length, long lengthMax)
     {
-        if (length > (ulong)limits.StringLengthMax)
-            throw new RdbRefusedException($"a string of {length} bytes, the limit is {limits.StringLengthMax}");
+        if (length > (ulong)lengthMax)
+            throw new RdbRefusedException($"a string of {length} bytes, the limit is {lengthMax}");
     }
 }

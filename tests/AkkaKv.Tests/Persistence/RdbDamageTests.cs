@@ -66,6 +66,19 @@ public sealed class RdbDamageTests
         Assert.Equal((37, "RDB: a damaged listpack at offset 37"), (error.Offset, error.Message));
     }
 
+    [Fact]
+    public void A_node_with_the_longest_element_is_not_too_long()
+    {
+        var limits = new RdbLimits(StringLengthMax: 40);
+        var longest = new string('a', limits.StringLengthMax);
+        byte[] list = Key(18, "k", [1, 2], Text(Listpack(longest)));
+        byte[] stream = Key(15, "k", [1], Text(StreamId(1, 1)), Text(Listpack("1", "0", "1", "f", "0", "2", "0", "0", longest, "4")), [1, 1, 1, 0]);
+
+        Assert.NotEmpty(RdbSamples.Read(RdbSamples.Framed(list), limits).Records);
+        Assert.NotEmpty(RdbSamples.Read(RdbSamples.Framed(stream), limits).Records);
+        Assert.Throws<RdbFormatException>(() => RdbSamples.Read(RdbSamples.Framed(Key(0, "k", Text(longest + "a"))), limits));
+    }
+
     private static byte[] With(byte[] bytes, int at, byte value)
     {
         bytes[at] = value;
