@@ -23,6 +23,7 @@ public sealed class PortableFormTests : IDisposable
     [InlineData("ZADD z 1 a", "ZUNIONSTORE t 1 z WEIGHTS 0x2", "zunionstore t 1 z WEIGHTS 2")]
     [InlineData("ZADD z 1 a", "ZREMRANGEBYSCORE z (\t0 \tinf", "zremrangebyscore z (0 inf")]
     [InlineData("ZADD z 1 a", "ZRANGESTORE t z 0x5 ( BYSCORE REV", "zrangestore t z 5 (0 BYSCORE REV")]
+    [InlineData("ZADD z 1 a;SET t v", "ZRANGESTORE t z 0x0 5 BYSCORE LIMIT -1 7", "DEL t")]
     [InlineData("GEOADD g 1 1 a", "GEORADIUS g 0x1 1 0x10 km STORE t", "georadius g 1 1 16 km STORE t")]
     [InlineData("RPUSH l a a", "LREM l -9223372036854775808 a", "lrem l 0 a")]
     [InlineData("RPUSH l 0x2 1", "SORT l STORE t", "MULTI;DEL t;RPUSH t 1 0x2;EXEC")]

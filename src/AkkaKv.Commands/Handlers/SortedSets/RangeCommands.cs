@@ -42,6 +42,12 @@ internal static class RangeCommands
         }
 
         context.StoreSortedSet(context.Args[1], result, "zrangestore"u8);
+
+        // A negative offset selects nothing, but Valkey counts it from the end of a large set.
+        if (request.Kind != RangeKind.Rank && request.Offset < 0 && context.Changes > 0)
+        {
+            context.PropagateInstead("DEL"u8, context.Args[1]);
+        }
     }
 
     private static void Fill(CommandContext context, SortedSetView view, in RangeRequest request, SortedSetEditor result)

@@ -48,6 +48,9 @@ internal ref struct RangeRequest
     /// <summary>Whether the highest comes first.</summary>
     public bool Downwards { get; private set; }
 
+    /// <summary>The offset of LIMIT.</summary>
+    public readonly long Offset => _offset;
+
     /// <summary>WITHSCORES.</summary>
     public bool WithScores { get; private set; }
 
