@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Scripting.Compatibility;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -55,13 +56,13 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
     {
         _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
         ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
-        ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} calls server.register_function, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
+        ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 
-    /// <summary>The first library that Redis cannot load, or null. It goes by the text, so it misses a library that gives <c>server</c> another name.</summary>
+    /// <summary>The first library that Redis cannot load or run, or null.</summary>
     public static NewerKey? OfLibraries(IEnumerable<byte[]> sources) => sources
-        .Where(source => source.AsSpan().IndexOf("server.register_function"u8) >= 0 && source.AsSpan().IndexOf("local server"u8) < 0)
+        .Where(ValkeyGlobal.IsNeededBy)
         .Select(source => new NewerKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
         .FirstOrDefault();
 

@@ -24,6 +24,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     /// <summary>Whether the chunk may give tables a length of their own, which counts in 5.4 only.</summary>
     public bool HasLengths { get; init; }
 
+    /// <summary>The names so far that are global variables.</summary>
+    public List<Token> Globals { get; } = [];
+
     /// <summary>Whether the chunk may give tables an order or an equality of their own, for which 5.1 has other rules.</summary>
     public bool HasComparisons { get; init; }
 
@@ -169,7 +172,10 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 primary = default;
                 break;
             case TokenKind.Name:
+                Token name = tokens.Current;
                 primary = new Primary(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
+                if (root is null)
+                    Globals.Add(name);
                 break;
             default:
                 throw tokens.Error("unexpected symbol");

@@ -56,6 +56,15 @@ internal sealed class Translator
         return translator._edits.Apply(source.Span, $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
     }
 
+    /// <summary>The places where a chunk names a global variable.</summary>
+    /// <exception cref="SyntaxException">It is no Lua 5.1.</exception>
+    public static IReadOnlyList<Token> FindGlobals(ReadOnlyMemory<byte> source)
+    {
+        var translator = new Translator(source);
+        translator.Chunk();
+        return translator._expressions.Globals;
+    }
+
     private void Chunk()
     {
         _tokens.EnterLevel();

@@ -17,4 +17,15 @@ public sealed class ReplicaDialectTests
         Assert.Equal(oldest, ReplicaDialect.Guess(handshake, assumeNewest: false));
         Assert.Equal(newest, ReplicaDialect.Guess(handshake, assumeNewest: true));
     }
+
+    [Theory]
+    [InlineData("local s = server s.register_function('f', f)", true)]
+    [InlineData("local server = server", true)]
+    [InlineData("redis.register_function('f', function() return server.call('ping') end)", true)]
+    [InlineData("local server = redis server.register_function('f', f)", false)]
+    [InlineData("local s = redis or server", false)]
+    [InlineData("local t = { server = 'server' } t.server = function(server) return server end -- server", false)]
+    [InlineData("server(", false)]
+    public void A_library_needs_Valkey_only_if_it_uses_the_global_server(string code, bool needsValkey) =>
+        Assert.Equal(needsValkey, NewerKey.OfLibraries([Encoding.ASCII.GetBytes("#!lua name=server\n" + code)]) is not null);
 }
