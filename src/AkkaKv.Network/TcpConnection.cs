@@ -64,6 +64,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Whether it is one of a Unix socket, and has no addresses.</summary>
     public bool IsUnix => _socket.IsUnix;
 
+    /// <summary>Whether it is encrypted.</summary>
+    public bool IsTls => _io is Tls.TlsIo;
+
     /// <inheritdoc cref="SocketIo.CertifiedNames"/>
     public IReadOnlyList<string> CertifiedNames => _io.CertifiedNames;
 

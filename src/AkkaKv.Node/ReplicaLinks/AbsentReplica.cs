@@ -15,6 +15,9 @@ internal sealed class AbsentReplica : IReplicaConnection, ISessionHost
     public bool IsUnix => false;
 
     /// <inheritdoc/>
+    public bool IsTls => false;
+
+    /// <inheritdoc/>
     public long UnsentBytes => 0;
 
     /// <inheritdoc/>

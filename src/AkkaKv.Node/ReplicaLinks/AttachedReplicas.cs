@@ -259,8 +259,9 @@ internal sealed class AttachedReplicas
             return;
         }
 
+        var tls = feed.Connection.IsTls ? Access?.Tls : null;
         ReplicaDialect.Ask(
-            _context.Machine, host, handshake.ListeningPort, Access?.OutgoingTls, dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
+            _context.Machine, host, handshake.ListeningPort, tls, dialect => _context.Actors.Keyspace.Post(new ReplicaWork.DialectFound(this, feed, dialect, request)));
     }
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)

@@ -13,6 +13,9 @@ internal interface IReplicaConnection
     /// <summary>Whether it comes by a Unix socket, as <c>redis-cli --rdb</c> may, and has no address.</summary>
     bool IsUnix { get; }
 
+    /// <summary>Whether it comes by TLS. A Redis then announces its own TLS port.</summary>
+    bool IsTls { get; }
+
     /// <summary>The replica's address in the log.</summary>
     string PeerName => IsUnix ? UnixName : RemoteEndPoint.ToString();
 

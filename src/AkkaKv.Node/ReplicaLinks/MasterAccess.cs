@@ -22,6 +22,9 @@ internal sealed class MasterAccess(NodeSettings settings, ServerSettings inForce
     /// <summary>The certificates for connections to other servers (tls-replication); null: no TLS.</summary>
     public TlsContext? OutgoingTls => inForce.Get(Setting.TlsReplication) ? tls : null;
 
+    /// <summary>The certificates for a connection to a port that is known to have TLS.</summary>
+    public TlsContext Tls => tls;
+
     /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
     public (string User, string Password) Credentials => (inForce.Get(Setting.MasterUser), inForce.Get(Setting.MasterPassword));
 

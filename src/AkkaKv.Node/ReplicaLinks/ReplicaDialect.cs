@@ -8,7 +8,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Finds out what a replica understands.</summary>
 /// <remarks>
-/// AkkaKv and Valkey say it in their handshakes. Redis does not: 7.0 and 7.4 send the same, and so do 8.0 and 8.8. So a Redis is asked on its own port, by two commands without arguments,
+/// AkkaKv and Valkey say it in their handshakes. Redis does not: 7.0 and 7.4 send the same, and so do 8.0 and 8.8. So a Redis is asked on its own port, by commands without arguments,
 /// which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is asked, never an address that it has named. A Redis that cannot be asked
 /// is taken for the oldest version that sends its handshake: a refusal shows in both logs, and a skipped command in neither.
 /// </remarks>
@@ -43,13 +43,17 @@ internal static class ReplicaDialect
     /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
     {
-        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, ["HPERSIST"], ["XNACK"]) with
+        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"]) with
         {
             TimeoutKind = TimeoutKind.WholeCall,
             LineLengthMax = ReplyLengthMax,
         };
-        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(outcome.Replies is [var fields, var streams] ? Of(Knows(fields), Knows(streams)) : null));
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(
+            outcome.Replies is [var fields, var streams, var foreign, var wait] && MayBeRedisReplica(foreign, wait) ? Of(Knows(fields), Knows(streams)) : null));
     }
+
+    /// <summary>Behind a tunnel another server may answer on that port, even this node. No Redis knows DELIFEQ, and only a master executes WAIT.</summary>
+    private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
     private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState) => (knowsFieldExpiry, knowsStreamState) switch
     {

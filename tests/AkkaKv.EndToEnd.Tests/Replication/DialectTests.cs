@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.EndToEnd.Tests.Differential;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Tls;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -71,6 +72,32 @@ public sealed class DialectTests
     }
 
     [RequiresProgram(Peer.Redis88Server)]
+    public async Task Another_server_on_the_announced_port_is_not_taken_for_the_replica()
+    {
+        using var master = await DataNode.StartAsync();
+        await using var otherNode = await InProcessNode.StartAsync("akkakv.gateway.password=secret");
+        using var otherMaster = new RealRedis(Peer.Redis88);
+        foreach (var port in (int[])[master.Port, otherNode.Port, otherMaster.Port])
+        {
+            AskForSnapshot(master.Port, port);
+            await master.Process.LineAsync($"Replica 127.0.0.1:{port} cannot be asked");
+        }
+    }
+
+    [RequiresProgram(Peer.Redis88Server)]
+    public async Task A_Redis_that_comes_by_TLS_is_asked_by_TLS()
+    {
+        using var authority = new TestAuthority();
+        var tlsPort = FreePorts.One();
+        await using var master = await InProcessNode.StartAsync(authority.Settings(tlsPort));
+        await master.CallAsync("XADD", "s", "IDMP", "producer", "first", "*", "f", "v");
+        using var redis = new RealRedis(
+            Peer.Redis88, "--replicaof", "127.0.0.1", $"{tlsPort}", "--tls-port", $"{FreePorts.One()}", "--tls-replication", "yes",
+            "--tls-ca-cert-file", authority.CaFile, "--tls-cert-file", authority.Node.CertFile, "--tls-key-file", authority.Node.KeyFile);
+        await ServerContent.AssertReplicatedAsync(master.Port, redis.Port);
+    }
+
+    [RequiresProgram(Peer.Redis88Server)]
     public async Task A_library_for_Valkey_does_not_go_to_Redis()
     {
         await using var master = await InProcessNode.StartAsync();
@@ -81,7 +108,7 @@ public sealed class DialectTests
         client.Ask("FUNCTION", "LOAD", "#!lua name=lib\nserver.register_function('f', function() end)");
 
         await Eventually.TrueAsync("the end of the link", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
-        Assert.Contains("the library \"#!lua name=lib\" calls server.register_function", AskForSnapshot(master.Port, redis.Port));
+        Assert.Contains("the library \"#!lua name=lib\" uses the global server", AskForSnapshot(master.Port, redis.Port));
         Assert.False(redis.HasEnded);
     }
 
