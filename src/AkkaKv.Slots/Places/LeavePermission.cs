@@ -40,7 +40,7 @@ internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlac
 
     private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
     {
-        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.GoesOn(other, now)))
+        if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.GoesOn(other, now)) && !MergesIntoAnother(shard, view, now))
         {
             if (!HasRelief(shard, view, now))
                 return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
@@ -52,6 +52,18 @@ internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlac
             effects.Say($"The nodes of {shard.Name} are told to stop: its slots go to other shards");
         _emptied[shard.Name] = now;
         return LeaveVerdict.Stay;
+    }
+
+    /// <summary>
+    /// No shard keeps a majority, but the nodes that stay make one together. The first shard by name then takes the slots while its leaving nodes wait, and the other shards'
+    /// nodes become the spares that relieve those.
+    /// </summary>
+    private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
+    {
+        var working = view.Shards.Where(one => roster.Staying(one, now).Any() && roster.IsMajority(one, one.Nodes.Where(node => !node.IsDown))).ToList();
+        return working.Exists(one => one.Name == shard.Name)
+            && working.Sum(one => roster.Staying(one, now).Count()) > roster.NodesPerShard / 2
+            && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
     }
 
     /// <summary>The whole cluster seems to stop. An operator who only meant to remove this node must learn that it is still needed.</summary>

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>One sentinel and two found shards of one node each, which are told to stop.</summary>
+/// <summary>Nodes of found shards are told to stop.</summary>
 public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
@@ -31,6 +31,27 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
 
         Await("the end of both", () => World.DataHosts.All(node => node.Process is null), timeoutMs: 15_000);
         Assert.All(World.DataHosts, node => AwaitLog(node, $"{node.Name} has stopped"));
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    [InlineData(2, false)]
+    public void Shards_that_each_keep_one_node_become_one_shard(int shards, bool mastersStay)
+    {
+        Start(new() { Layout = Layout.FoundShards, Shards = shards, NodesPerShard = 3, HasQuorum = true });
+        Await("slots at all masters", () => World.DataHosts.Count(node => OwnLine(node).Split(' ').Length > 8) == shards);
+        string[] keys = [.. Enumerable.Range(0, 20).Select(number => $"key{number}")];
+        Assert.All(keys, key => Assert.Equal("OK", Ask(Router, "SET", key, key)));
+        var masters = World.DataHosts.Where(node => Info(node, "replication", "role") == "master").ToList();
+        var staying = mastersStay ? masters : World.DataHosts.Except(masters).DistinctBy(node => Info(node, "replication", "master_host"));
+        Host[] leaving = [.. World.DataHosts.Except(staying)];
+
+        Terminate(leaving);
+
+        Await("the end of the leaving nodes", () => leaving.All(node => node.Process is null), timeoutMs: 120_000);
+        Assert.All(keys, key => AwaitReply(key, Router, "GET", key));
+        Assert.All(keys, key => AwaitReply("OK", Router, "SET", key, "new"));
     }
 
     private void StartTwoShards()
