@@ -37,7 +37,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>Whether the master has yet to accept a change of the state. A request behind it would run even if it is refused.</summary>
+    /// <summary>Whether the master has yet to accept a change of the state, or to answer a <see cref="Probe"/>. A request behind it would run even if it is refused.</summary>
     public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
@@ -90,6 +90,15 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
                 Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
             then();
         });
+    }
+
+    /// <summary>
+    /// Holds the client's next request until the master has answered here. The sockets of a killed master close one after the other, and a write that followed a lost one at once would be lost too.
+    /// </summary>
+    public void Probe()
+    {
+        if (IsUsable && IsTrusted && !IsChanging)
+            Require(Words.Routed("WHOAMI"));
     }
 
     public void RepeatLogin()

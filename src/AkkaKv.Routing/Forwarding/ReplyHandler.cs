@@ -74,6 +74,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         if (client.IsGone)
             return;
         request.Lane!.OnSettled(request);
+        request.Lane.Own?.Probe();
         request.State = RequestState.Lost;
         Queue.ClearReply(request);
         client.Forwarder.NeedsRecovery = true;

@@ -20,6 +20,18 @@ public sealed class LostMasterTests() : RouterTest(shards: 1)
     }
 
     [Fact]
+    public void The_write_after_a_lost_one_is_not_sent_to_the_dying_master()
+    {
+        SendUnanswered("INCR lost");
+        World.Master.BeginToDie();
+        World.Settle();
+        Assert.Equal("-UNKNOWNOUTCOME", Client.Ask("INCR next"));
+
+        Assert.Equal(["INCR next"], World.Fail().Requests);
+        Assert.Equal("1", Client.Read());
+    }
+
+    [Fact]
     public void A_read_that_was_not_answered_goes_to_the_next_master()
     {
         SendUnanswered("INCR k|GET k");

@@ -23,6 +23,8 @@ internal sealed class MasterLink : ISessionHost
 
     public bool HasEnded => _socket.HasEnded;
 
+    public bool OwesReplies => !_session.Output.IsEmpty;
+
     public ConnectionBuffers Buffers => default;
 
     public void OutputReady()

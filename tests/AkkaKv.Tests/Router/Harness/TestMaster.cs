@@ -57,6 +57,13 @@ internal sealed class TestMaster : IDisposable
         _links.Clear();
     }
 
+    /// <summary>Stops, and ends only the connections that owe replies: a killed process does not close all its sockets at once.</summary>
+    public void BeginToDie()
+    {
+        IsFrozen = true;
+        _links.FindAll(link => link.OwesReplies).ForEach(link => link.Drop(afterBytes: 0));
+    }
+
     public void Kill(int afterBytes = 0)
     {
         IsDead = true;
