@@ -1,0 +1,25 @@
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>What an archive has of one chain.</summary>
+/// <param name="Id">Unique in the archive.</param>
+/// <param name="Shard">The shard's name.</param>
+/// <param name="BaseOffset">The replication offset of the base, at which the log begins.</param>
+/// <param name="BaseBytes">The size of the base.</param>
+/// <param name="End">Where the log ends.</param>
+/// <param name="Replaces">An older chain of the same history, whose log reaches <paramref name="BaseOffset"/>: equal offsets mean equal data in both. Null: none is known.</param>
+/// <param name="Events">The log's commands about whole databases, by offset.</param>
+internal sealed record Chain(string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events);
+
+/// <summary>A place between two commands of a replication stream.</summary>
+/// <param name="ReplicationId">The id with which PSYNC continues there.</param>
+/// <param name="Offset">The replication offset.</param>
+/// <param name="Database">The database that the stream has selected.</param>
+internal sealed record StreamPosition(string ReplicationId, long Offset, int Database);
+
+/// <summary>A FLUSHALL, FLUSHDB or SWAPDB in a log.</summary>
+/// <param name="Command">Its name in upper case.</param>
+/// <param name="Offset">Where it begins, or the transaction that has it.</param>
+/// <param name="TimeMs">When it ran, in Unix time on the recorder's clock.</param>
+/// <param name="Client">The client's address, name and user; empty if the server does not tell.</param>
+/// <param name="Databases">None for FLUSHALL, one for FLUSHDB, two for SWAPDB.</param>
+internal sealed record DatabaseEvent(string Command, long Offset, long TimeMs, string Client, IReadOnlyList<int> Databases);

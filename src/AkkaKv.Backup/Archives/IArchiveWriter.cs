@@ -1,0 +1,41 @@
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Takes what a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.</summary>
+internal interface IArchiveWriter
+{
+    /// <summary>The chains of the last run of this kind, which the recorder may continue.</summary>
+    IReadOnlyList<Chain> Resumable { get; }
+
+    /// <summary>Whether too much waits for the store. The recorder then adds nothing until this is false again.</summary>
+    bool IsFull { get; }
+
+    /// <summary>Begins a chain whose base has the data at this offset.</summary>
+    IBaseWriter BeginBase(string shard, string replicationId, long offset);
+
+    /// <summary>Copies committed, whole commands and transactions that continue a chain's log and end at <paramref name="end"/>.</summary>
+    void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events);
+
+    /// <summary>Sets <see cref="Chain.Replaces"/>, before the first point that names the chain.</summary>
+    void MarkReplacement(string chainId, string formerChainId);
+
+    /// <summary>Adds a point whose bases are complete and whose logs were appended. It becomes visible when all of that is stored.</summary>
+    void AddPoint(RestorePoint point);
+
+    /// <summary>No later point will name the chain.</summary>
+    void EndChain(string chainId);
+
+    /// <summary>Waits until everything that was added is stored.</summary>
+    Task FlushAsync(CancellationToken stop);
+}
+
+/// <summary>Takes the RDB bytes of a base. Disposing it before it is complete discards them.</summary>
+internal interface IBaseWriter : IDisposable
+{
+    string ChainId { get; }
+
+    /// <summary>The bytes may be reused when it has returned.</summary>
+    ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop);
+
+    /// <summary>Waits until the base is stored. Its log may be appended from then on.</summary>
+    Task CompleteAsync(CancellationToken stop);
+}

@@ -1,0 +1,34 @@
+namespace AkkaKv.Backup;
+
+/// <summary>Why a backup, restore or copy has failed. The numbers are the program's exit codes.</summary>
+internal enum Failure
+{
+    /// <summary>A server has refused a command, or the data cannot be represented.</summary>
+    Other = 1,
+
+    /// <summary>The arguments cannot be used.</summary>
+    Usage = 2,
+
+    /// <summary>A server or the store does not answer. Trying again may help.</summary>
+    Unreachable = 3,
+
+    /// <summary>A login, a permission or a certificate was refused.</summary>
+    Denied = 4,
+
+    /// <summary>A file is damaged or missing.</summary>
+    Damaged = 5,
+
+    /// <summary>The target has keys, or the archive or target belongs to another run.</summary>
+    InUse = 6,
+
+    /// <summary>Source and target have different data at the cutover.</summary>
+    Different = 7,
+}
+
+/// <summary>An expected failure. Its message tells an operator what happened and what to do, and holds no secret.</summary>
+internal sealed class BackupException(Failure failure, string message) : Exception(message)
+{
+    public Failure Failure => failure;
+
+    public bool IsTransient => failure == Failure.Unreachable;
+}

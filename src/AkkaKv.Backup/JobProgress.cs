@@ -1,0 +1,19 @@
+namespace AkkaKv.Backup;
+
+/// <summary>How far a job is. The job writes it on its loop, and the command line reads it there for the terminal, JSON and metrics.</summary>
+internal sealed class JobProgress
+{
+    /// <summary>One lower-case word, such as "verifying" or "following".</summary>
+    public string Phase { get; private set; } = "starting";
+
+    /// <summary>The bytes of this phase that are done.</summary>
+    public long DoneBytes { get; set; }
+
+    /// <summary>The bytes of this phase in all, which may be an estimate; 0: unknown.</summary>
+    public long TotalBytes { get; set; }
+
+    /// <summary>The archive or target has every write that was acknowledged before this Unix time; null: it is not complete yet.</summary>
+    public long? CompleteUntilMs { get; set; }
+
+    public void Begin(string phase, long totalBytes = 0) => (Phase, DoneBytes, TotalBytes) = (phase, 0, totalBytes);
+}

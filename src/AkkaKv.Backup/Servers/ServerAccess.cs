@@ -1,0 +1,24 @@
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>How to reach a server or cluster. It is no record, because that would print the passwords.</summary>
+internal sealed class ServerAccess
+{
+    /// <summary>Any node, router or sentinel.</summary>
+    public required HostPort Address { get; init; }
+
+    public string User { get; init; } = "";
+
+    public string Password { get; init; } = "";
+
+    /// <summary>Null: without TLS.</summary>
+    public TlsContext? Tls { get; init; }
+
+    /// <summary>The master to ask a sentinel for; empty: the only one that it watches.</summary>
+    public string MasterName { get; init; } = "";
+
+    /// <summary>The sentinels' password, if it differs from <see cref="Password"/>.</summary>
+    public string SentinelPassword { get; init; } = "";
+}

@@ -1,0 +1,114 @@
+using System.Security.Authentication;
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>A RESP2 connection with one reader at a time. A broken or silent connection is closed, and throws a transient <see cref="BackupException"/>.</summary>
+internal sealed class ServerConnection : IDisposable
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly PulledSocket _socket;
+    private readonly ReplyReader _reader = new() { BulkLengthMax = int.MaxValue };
+
+    private ServerConnection(HostPort address, PulledSocket socket) => (Address, _socket) = (address, socket);
+
+    public HostPort Address { get; }
+
+    /// <summary>How long the server may be silent while a reader waits.</summary>
+    public long SilenceMaxMs { get; set; } = 5_000;
+
+    /// <inheritdoc cref="PulledSocket.Input"/>
+    public ArraySegment<byte> Input => _socket.Input;
+
+    /// <summary>Connects to one of the cluster's servers and logs in.</summary>
+    public static async Task<ServerConnection> OpenAsync(ToolLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    {
+        var connecting = new TaskCompletionSource<ConnectResult>();
+        loop.Machine.Network.Connect(new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
+        var result = await connecting.Task;
+        if (!result.IsConnected)
+            throw new BackupException(result.Error is AuthenticationException ? Failure.Denied : Failure.Unreachable, $"Cannot connect to {address}: {result.Error.Message}");
+        var connection = new ServerConnection(address, new PulledSocket(loop, result.Socket, new TrafficCounters()));
+        try
+        {
+            stop.ThrowIfCancellationRequested();
+            if (access.Password.Length > 0)
+                await connection.RequireAsync(access.User.Length > 0 ? ["AUTH", access.User, access.Password] : ["AUTH", access.Password], stop);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Queues the requests and empties the buffer.</summary>
+    public void Send(OutputBuffer requests) => _socket.Send(requests);
+
+    public void Send(params ReadOnlySpan<string> words)
+    {
+        var request = new OutputBuffer();
+        RequestWriter.Write(request, words);
+        Send(request);
+    }
+
+    /// <summary>Returns the reply, which may be an error.</summary>
+    public Task<RespValue> CallAsync(string[] words, CancellationToken stop)
+    {
+        Send(words);
+        return ReadAsync(stop);
+    }
+
+    /// <summary>Returns the reply, or throws its <see cref="Refusal"/>.</summary>
+    public async Task<RespValue> RequireAsync(string[] words, CancellationToken stop)
+    {
+        var reply = await CallAsync(words, stop);
+        return reply.IsError ? throw Refusal(words[0], reply.Text) : reply;
+    }
+
+    public async Task<RespValue> ReadAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var used = 0;
+            var status = _reader.Read(Input, ref used, out var reply);
+            if (status == ParseStatus.Error)
+                throw Broken("it does not speak RESP. Check the port, and whether it needs TLS");
+            Consume(used);
+            if (status == ParseStatus.Ok)
+                return reply;
+            await ReceiveAsync(stop);
+        }
+    }
+
+    /// <summary>Waits until <see cref="Input"/> has grown.</summary>
+    public async Task ReceiveAsync(CancellationToken stop)
+    {
+        if (await _socket.ReceiveAsync(SilenceMaxMs, stop) is { } problem)
+            throw Broken(problem);
+    }
+
+    public void Consume(int count) => _socket.Consume(count);
+
+    /// <summary>The exception for an error reply. Those of a failover, a slot move or a start are transient.</summary>
+    public BackupException Refusal(string command, string error) => new(
+        error.Split(' ')[0] switch
+        {
+            "NOAUTH" or "WRONGPASS" or "NOPERM" or "DENIED" => Failure.Denied,
+            "LOADING" or "BUSY" or "TRYAGAIN" or "MOVED" or "ASK" or "CLUSTERDOWN" or "MASTERDOWN" or "NOMASTERLINK" => Failure.Unreachable,
+            "READONLY" or "NOREPLICAS" or "MISCONF" or "UNKNOWNOUTCOME" => Failure.Unreachable,
+            _ => error.StartsWith("ERR max number of clients", StringComparison.Ordinal) ? Failure.Unreachable : Failure.Other,
+        },
+        $"{Address} has refused {command}: {error}");
+
+    public void Dispose() => _socket.Close();
+
+    private BackupException Broken(string problem)
+    {
+        Dispose();
+        return new BackupException(Failure.Unreachable, $"{Address}: {problem}");
+    }
+}

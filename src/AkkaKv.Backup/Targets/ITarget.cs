@@ -1,0 +1,31 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>Applies commands to a cluster exactly once, in their order for each key, whatever its shards are and through its failovers and slot moves.</summary>
+/// <remarks>Calls must not overlap. A command that the cluster refuses for good makes a later call throw.</remarks>
+internal interface ITarget
+{
+    /// <summary>Whether the caller should await <see cref="MakeRoomAsync"/> before it writes more.</summary>
+    bool IsFull { get; }
+
+    /// <summary>Copies a write command that names keys, which may belong to any slots.</summary>
+    void Write(int database, in Arguments command);
+
+    /// <summary>Copies a string without an expiry. Such strings travel together, which is faster.</summary>
+    void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+
+    /// <summary>Sends what was written, and waits until there is room. What was written between two calls becomes visible at once on each shard, unless one command spans shards.</summary>
+    ValueTask MakeRoomAsync(CancellationToken stop);
+
+    /// <summary>Removes the keys of some slots, in one database or all, after everything that was written before.</summary>
+    Task ClearAsync(SlotSet slots, int? database, CancellationToken stop);
+
+    /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
+    Task BroadcastAsync(OwnedArguments command, CancellationToken stop);
+
+    /// <summary>
+    /// Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum. The caller clears and writes them anew.
+    /// </summary>
+    Task<SlotSet> CommitAsync(CancellationToken stop);
+}
