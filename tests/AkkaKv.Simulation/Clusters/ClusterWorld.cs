@@ -18,15 +18,25 @@ internal sealed class ClusterWorld : IDisposable
 
     private const long LookEveryMs = 100;
 
+    private readonly ClusterWorld _first;
+    private readonly List<ClusterWorld> _sites;
     private InvariantViolation? _violation;
 
     public ClusterWorld(ClusterOptions options, SimulationRandom random, TraceLevel trace)
+        : this(options, random, trace, first: null)
     {
-        (Options, Random) = (options, random);
-        Trace = new Trace(Queue, trace);
+    }
+
+    private ClusterWorld(ClusterOptions options, SimulationRandom random, TraceLevel trace, ClusterWorld? first)
+    {
+        (Options, Random, _first, _sites) = (options, random, first ?? this, first?._sites ?? []);
+        Queue = first?.Queue ?? new EventQueue();
+        Trace = first?.Trace ?? new Trace(Queue, trace);
+        Counts = first?.Counts ?? new(StringComparer.Ordinal);
         Fabric = new Fabric(Queue, random.Fork(), options.Weather);
         Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
-        Topology = new Topology(options);
+        Topology = new Topology(options, _sites.Count);
+        _sites.Add(this);
         Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
         Cli = new Cli(NetworkOf(OperatorHost), Queue, Trace);
         Monitoring = new Monitoring(this);
@@ -67,7 +77,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public SimulationRandom Random { get; }
 
-    public EventQueue Queue { get; } = new();
+    public EventQueue Queue { get; }
 
     public Trace Trace { get; }
 
@@ -90,12 +100,18 @@ internal sealed class ClusterWorld : IDisposable
     public Workload Workload { get; }
 
     /// <summary>How often each fault and action has happened.</summary>
-    public SortedDictionary<string, long> Counts { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, long> Counts { get; }
 
     /// <summary>The data nodes that the operator wants to run.</summary>
     public IEnumerable<Host> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
 
     public IEnumerable<Host> SentinelHosts => Hosts.Where(host => host.HasSentinel);
+
+    /// <summary>All clusters that share this one's time, itself included.</summary>
+    public IReadOnlyList<ClusterWorld> Sites => _sites;
+
+    /// <summary>Adds a cluster with a network of its own, which only tools reach. It shares time, trace and counts, and is disposed with the first one.</summary>
+    public ClusterWorld AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
 
     /// <summary>Starts the processes, in any order.</summary>
     public void Start()
@@ -108,11 +124,11 @@ internal sealed class ClusterWorld : IDisposable
     public void Run(long durationMs)
     {
         var endUs = Queue.NowUs + (durationMs * 1000);
-        while (_violation is null && Queue.RunNext(endUs))
+        while (_first._violation is null && Queue.RunNext(endUs))
         {
         }
-        if (_violation is not null)
-            throw _violation;
+        if (_first._violation is not null)
+            throw _first._violation;
     }
 
     /// <summary>False if the condition does not come true in time.</summary>
@@ -127,7 +143,7 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     /// <summary>Ends the world after the present event. For callers below the product's code, which would catch an exception.</summary>
-    public void Fail(string checker, string problem) => _violation ??= new InvariantViolation(checker, problem);
+    public void Fail(string checker, string problem) => _first._violation ??= new InvariantViolation(checker, problem);
 
     public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;
 
@@ -152,12 +168,12 @@ internal sealed class ClusterWorld : IDisposable
 
     public void Dispose()
     {
-        foreach (var process in Hosts.Select(host => host.Process).OfType<HostProcess>())
+        foreach (var process in _sites.SelectMany(site => site.Hosts).Select(host => host.Process).OfType<HostProcess>())
         {
             process.End(isPowerCut: true);
             process.CleanUp();
         }
-        Workload.Dispose();
+        _sites.ForEach(site => site.Workload.Dispose());
     }
 
     private IClientNetwork NetworkOf(string host)

@@ -29,6 +29,8 @@ internal sealed class Host
         Disk.Syncing += () => Process?.OnSyncing();
     }
 
+    public ClusterWorld World => _world;
+
     public HostPlan Plan { get; }
 
     public string Name => Plan.Name;

@@ -25,20 +25,23 @@ internal sealed class Topology
     private readonly List<HostPlan> _hosts = [];
     private IReadOnlyList<HostPlan> _formerQuorumNodes = [];
 
-    public Topology(ClusterOptions options)
+    /// <param name="options">The layout.</param>
+    /// <param name="site">The cluster's number among those that run side by side. It is part of addresses and names.</param>
+    public Topology(ClusterOptions options, int site)
     {
         _options = options;
+        var prefix = site == 0 ? "" : $"c{site + 1}-";
         var dataNodes = options.Shards * options.NodesPerShard;
         var spares = options.Layout == Layout.OneMaster ? (options.HasQuorum ? 1 : 0) : options.NodesPerShard;
         for (var index = 0; index < dataNodes + spares; index++)
         {
             var roles = options.SentinelsShareHosts && index < Math.Min(options.Sentinels, dataNodes) ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
-            _hosts.Add(new HostPlan($"d{index + 1}", $"10.0.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
+            _hosts.Add(new HostPlan($"{prefix}d{index + 1}", $"10.{site}.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
         }
         for (var index = Sentinels.Count(); index < options.Sentinels; index++)
-            _hosts.Add(new HostPlan($"s{index + 1}", $"10.0.2.{index + 1}", RoleSet.Sentinel));
+            _hosts.Add(new HostPlan($"{prefix}s{index + 1}", $"10.{site}.2.{index + 1}", RoleSet.Sentinel));
         for (var index = 0; index < options.Routers; index++)
-            _hosts.Add(new HostPlan($"r{index + 1}", $"10.0.3.{index + 1}", RoleSet.Gateway));
+            _hosts.Add(new HostPlan($"{prefix}r{index + 1}", $"10.{site}.3.{index + 1}", RoleSet.Gateway));
         DeclaredShards = options.Shards;
         QuorumNodes = [.. DataNodes.Where(node => !node.IsSpare)];
     }

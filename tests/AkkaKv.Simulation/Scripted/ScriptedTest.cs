@@ -16,9 +16,9 @@ namespace AkkaKv.Simulation.Scripted;
 public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 {
     private protected const string NoAnswer = "no answer";
+    private protected const long PatienceMs = 90_000;
 
     private const ulong Seed = 1;
-    private const long PatienceMs = 90_000;
     private const long ReplyMaxMs = 30_000;
     private const long LookEveryMs = 50;
     private const int ShownLinesMax = 200;
@@ -60,6 +60,17 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         _world.Start();
     }
 
+    /// <summary>Starts one more cluster, and waits until it is in order. The methods that take a host work with its hosts, too.</summary>
+    private protected ClusterWorld StartAnother(ClusterOptions options)
+    {
+        var cluster = World.AddSite(options, World.Random.Fork());
+        cluster.Logged += (host, line) => _log.Add((host, line));
+        cluster.Start();
+        AwaitOrder(cluster);
+        AwaitClusterId(cluster);
+        return cluster;
+    }
+
     /// <summary>A data node, counted from 1.</summary>
     private protected Host Node(int number) => World.Hosts.Where(host => host.HasData).ElementAt(number - 1);
 
@@ -69,8 +80,8 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         return World.Hosts.Single(host => host.Address == address);
     }
 
-    private protected ClientLink Connect(Host host) =>
-        World.Cli.Connect(host, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort);
+    private protected static ClientLink Connect(Host host) =>
+        host.World.Cli.Connect(host, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort);
 
     /// <summary>The reply to a command on a connection of its own.</summary>
     private protected RespValue Call(Host host, params string[] command) =>
@@ -98,11 +109,11 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected void AwaitLog(Host host, string text) =>
         Await($"'{text}' in the log of {host}", () => _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal)));
 
-    private protected void AwaitOrder() => Assert.Null(new Convergence(World).Await(PatienceMs));
+    private protected void AwaitOrder(ClusterWorld? cluster = null) => Assert.Null(new Convergence(cluster ?? World).Await(PatienceMs));
 
     /// <summary>A handover fails between a node that has learned the id and one that has not.</summary>
-    private protected void AwaitClusterId() =>
-        Await("the cluster id at all data nodes", () => World.DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
+    private protected void AwaitClusterId(ClusterWorld? cluster = null) =>
+        Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
     /// <summary>SIGKILL. The processes stay down until <see cref="Restart"/>.</summary>
     private protected static void Kill(params Host[] hosts)

@@ -1,0 +1,55 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Scripted;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>A scripted test with tools. A job runs inside the world, so it may assert, but must not call a method that lets time pass.</summary>
+public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output)
+{
+    private protected static readonly ClusterOptions SingleServer = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false, AppendFsync = null };
+
+    private protected ToolHost Tool => field ??= new ToolHost(World, World.Random.Fork());
+
+    /// <summary>Shards of three nodes, with a quorum and a router.</summary>
+    private protected static ClusterOptions Sharded(int shards) => new() { Layout = Layout.DeclaredShards, Shards = shards, AppendFsync = null };
+
+    /// <summary>A cluster's router, or else its first data node.</summary>
+    private protected static Host EntryOf(ClusterWorld cluster) => cluster.Hosts.FirstOrDefault(host => host.HasRouter) ?? cluster.Hosts[0];
+
+    private protected static ServerAccess AccessTo(ClusterWorld cluster) => AccessTo(EntryOf(cluster));
+
+    private protected static ServerAccess AccessTo(Host host) => ToolHost.AccessTo(host);
+
+    /// <summary>Runs a job to its end in a new process. Returns what it returns, or throws what it throws.</summary>
+    private protected T Run<T>(Func<ToolLoop, CancellationToken, Task<T>> job) => AwaitEnd(Tool.Start(job));
+
+    private protected void Run(Func<ToolLoop, CancellationToken, Task> job) => AwaitEnd(Tool.Start(job));
+
+    private protected T AwaitEnd<T>(ToolProcess<T> process, long timeoutMs = PatienceMs)
+    {
+        Await($"the end of {process}", () => process.HasEnded, timeoutMs);
+        return process.GetResult();
+    }
+
+    /// <summary>Sends SIGTERM and waits for the end. The job may return or be cancelled.</summary>
+    private protected void Stop(ToolProcess process)
+    {
+        process.Terminate();
+        Await($"the end of {process}", () => process.HasEnded);
+        Assert.True(process.Thrown is null or OperationCanceledException, process.Thrown?.ToString());
+    }
+
+    private protected void AwaitToolLog(string text) => Await($"'{text}' in a tool's log", () => Tool.Log.Exists(line => line.Contains(text, StringComparison.Ordinal)));
+
+    /// <summary>Waits until the cluster is in order, and maps each "database:key" to its digest and expiry time.</summary>
+    private protected SortedDictionary<string, string> DataOf(ClusterWorld cluster)
+    {
+        AwaitOrder(cluster);
+        SortedDictionary<string, string>? data = null;
+        Await("the keys of all masters", () => (data = ClusterData.TryRead(cluster)) is not null);
+        return data!;
+    }
+}

@@ -1,0 +1,48 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>Reads all keys of a cluster at rest, in a form that does not depend on its shards.</summary>
+internal static class ClusterData
+{
+    private const long ReplyMaxMs = 10_000;
+
+    /// <summary>Maps "database:key" to the value's digest and expiry time. Null: a master has not answered, or has refused.</summary>
+    public static SortedDictionary<string, string>? TryRead(ClusterWorld cluster)
+    {
+        var data = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        return cluster.Monitoring.Masters.ToList() is { Count: > 0 } masters && masters.TrueForAll(master => TryRead(master, data)) ? data : null;
+    }
+
+    /// <summary>Sends a pipeline to a data node or router, and runs until it is answered. Null: a reply is missing or an error.</summary>
+    public static RespValue[]? TrySend(Host host, params string[][] commands)
+    {
+        var link = host.World.Cli.Connect(host, host.HasData ? Topology.DataPort : Topology.RouterPort);
+        RespValue?[]? replies = null;
+        link.Send(commands, ReplyMaxMs, (answers, _) => replies = answers);
+        while (replies is null)
+            host.World.Run(1);
+        link.Close();
+        return Array.TrueForAll(replies, reply => reply is { IsError: false }) ? [.. replies.OfType<RespValue>()] : null;
+    }
+
+    private static bool TryRead(Host master, SortedDictionary<string, string> data)
+    {
+        if (TrySend(master, ["INFO", "keyspace"]) is not [var info])
+            return false;
+        foreach (var database in info.Text.Split("\r\n").Where(line => line.StartsWith("db", StringComparison.Ordinal)).Select(line => line.Split(':')[0][2..]))
+        {
+            if (TrySend(master, ["SELECT", database], ["KEYS", "*"]) is not [_, { Items: var keys }]
+                || TrySend(master, [["SELECT", database], .. keys.SelectMany(key => new string[][] { ["DEBUG", "DIGEST-VALUE", key.Text], ["PEXPIRETIME", key.Text] })]) is not { } replies)
+            {
+                return false;
+            }
+
+            // A key that two masters show gets both values, and so equals nothing.
+            foreach (var (key, facts) in keys.Select(key => $"{database}:{key.Text}").Zip(replies.Skip(1).Chunk(2)))
+                data[key] = $"{data.GetValueOrDefault(key)}{facts[0][0].Text} {facts[1].Text}";
+        }
+        return true;
+    }
+}

@@ -1,0 +1,28 @@
+using AkkaKv.Platform;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>Fails the world if a task has been continued on another thread, which shows when it posts its next step.</summary>
+internal sealed class OneThreadWorkers(IWorkers workers, ClusterWorld world) : IWorkers
+{
+    private readonly int _thread = Environment.CurrentManagedThreadId;
+
+    public void Run(IThreadPoolWorkItem work) => Run(work.Execute);
+
+    public void Run(Action work)
+    {
+        if (Environment.CurrentManagedThreadId == _thread)
+            workers.Run(work);
+        else
+            world.Fail("determinism", $"a tool has left its loop: {Environment.StackTrace}");
+    }
+
+    public void RunLong(string name, Action work) => workers.RunLong(name, work);
+
+    public IWorker StartWorker(string name, Func<NextStep> step) => workers.StartWorker(name, step);
+
+    public IDisposable RunAfter(TimeSpan delay, Action work) => workers.RunAfter(delay, work);
+
+    public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => workers.WaitUntil(isDone, timeout);
+}

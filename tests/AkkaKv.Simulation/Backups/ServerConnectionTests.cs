@@ -1,0 +1,79 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest(output)
+{
+    private static readonly string[] WaitForEver = ["BLPOP", "nothing", "0"];
+
+    [Fact]
+    public void A_tool_logs_in_and_carries_a_large_value_from_one_cluster_to_another()
+    {
+        Start(SingleServer with { HasPassword = true });
+        var other = StartAnother(Sharded(2));
+        AwaitReply("OK", Node(1), "SET", "large", new string('v', 3 << 20));
+
+        Run(async (loop, stop) =>
+        {
+            var both = await Task.WhenAll(CallAsync(loop, AccessTo(World), ["GET", "large"], stop), CallAsync(loop, AccessTo(other), ["PING"], stop));
+            await CallAsync(loop, AccessTo(other), ["SET", "large", await loop.OffloadAsync(() => both[0])], stop);
+            Assert.Same(loop, SynchronizationContext.Current);
+        });
+
+        Assert.Equal(Assert.Single(DataOf(World)), Assert.Single(DataOf(other)));
+    }
+
+    [Fact]
+    public void A_wrong_password_is_denied()
+    {
+        Start(SingleServer with { HasPassword = true });
+        var access = new ServerAccess { Address = AccessTo(World).Address, Password = "wrong" };
+
+        Assert.Equal(Failure.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => CallAsync(loop, access, ["PING"], stop))).Failure);
+    }
+
+    [Fact]
+    public void Silence_a_closed_connection_and_a_closed_port_are_transient()
+    {
+        Start(SingleServer);
+        ExpectTransient("no answer", StartWaiting());
+
+        var waiting = StartWaiting();
+        Kill(Node(1));
+        ExpectTransient("was closed", waiting);
+        ExpectTransient("Cannot connect", StartWaiting());
+    }
+
+    [Fact]
+    public void A_stop_ends_the_wait_for_a_reply()
+    {
+        Start(SingleServer);
+        var waiting = StartWaiting();
+
+        waiting.Terminate();
+
+        Assert.ThrowsAny<OperationCanceledException>(() => AwaitEnd(waiting, timeoutMs: 100));
+    }
+
+    private static async Task<string> CallAsync(ToolLoop loop, ServerAccess access, string[] command, CancellationToken stop)
+    {
+        using var connection = await ServerConnection.OpenAsync(loop, access, access.Address, stop);
+        return (await connection.RequireAsync(command, stop)).Text;
+    }
+
+    private ToolProcess<string> StartWaiting()
+    {
+        var process = Tool.Start((loop, stop) => CallAsync(loop, AccessTo(World), WaitForEver, stop));
+        World.Run(100);
+        return process;
+    }
+
+    private void ExpectTransient(string text, ToolProcess<string> process)
+    {
+        var failure = Assert.Throws<BackupException>(() => AwaitEnd(process));
+        Assert.True(failure.IsTransient);
+        Assert.Contains(text, failure.Message);
+    }
+}

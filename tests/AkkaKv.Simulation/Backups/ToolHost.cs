@@ -1,0 +1,95 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>The machine on which an operator runs backups, restores and copies. Its processes share its disk and clocks, and each has an address of its own.</summary>
+internal sealed class ToolHost
+{
+    private const int ProcessesMax = 4;
+
+    private readonly ToolProcess?[] _processes = new ToolProcess?[ProcessesMax];
+
+    public ToolHost(ClusterWorld world, SimulationRandom random)
+    {
+        (World, Random) = (world, random);
+        var options = world.Options;
+        Hardware = new Hardware
+        {
+            ClockRate = 1 + (options.ClockDriftMax * random.Pick(-1, 0, 1)),
+            UptimeMs = random.Between(10_000, 100_000_000),
+            DateErrorMs = random.Between(-options.DateErrorMaxMs, options.DateErrorMaxMs),
+            ClockReadingNs = options.ClockReadingNs,
+            BackgroundDelayMaxUs = options.BackgroundDelayMaxUs,
+        };
+        Disk = new SimulatedDisk(random.Fork(), () => DateTimeOffset.FromUnixTimeMilliseconds(UnixMs));
+    }
+
+    public ClusterWorld World { get; }
+
+    public SimulationRandom Random { get; }
+
+    public Hardware Hardware { get; }
+
+    public SimulatedDisk Disk { get; }
+
+    /// <summary>What all its processes have logged.</summary>
+    public List<string> Log { get; } = [];
+
+    /// <summary>The time of day on its clock, which is that of restore points.</summary>
+    public long UnixMs => Hardware.Origin.ToUnixTimeMilliseconds() + World.Queue.NowMs + Hardware.DateErrorMs;
+
+    public IEnumerable<ToolProcess> Running => _processes.OfType<ToolProcess>().Where(process => !process.HasEnded);
+
+    /// <summary>The address and password of a data node, sentinel or router.</summary>
+    public static ServerAccess AccessTo(Host host) => new()
+    {
+        Address = new HostPort(host.Address, host.HasData ? Topology.DataPort : host.HasSentinel ? Topology.SentinelPort : Topology.RouterPort),
+        Password = host.World.Options.HasPassword ? Topology.Password : "",
+    };
+
+    /// <summary>Drops the packets between the tools and some hosts of one cluster. Returns the repair.</summary>
+    public static Action CutOff(params Host[] hosts)
+    {
+        var fabric = hosts[0].World.Fabric;
+        var rules = hosts.SelectMany(host => Enumerable.Range(0, ProcessesMax).Select(AddressOf)
+            .SelectMany(tool => new Rule[] { new(tool, host.Address, null, Passage.Dropped), new(host.Address, tool, null, Passage.Dropped) })).ToList();
+        fabric.Add(rules);
+        return () => fabric.Remove(rules);
+    }
+
+    /// <summary>Starts a process that exits when its job ends.</summary>
+    public ToolProcess<T> Start<T>(Func<ToolLoop, CancellationToken, Task<T>> job, string name = "tool")
+    {
+        var index = Array.FindIndex(_processes, process => process is not { HasEnded: false });
+        if (index < 0)
+            throw new InvalidOperationException($"{ProcessesMax} tools are running already.");
+        var started = new ToolProcess<T>(this, name, AddressOf(index), job);
+        _processes[index] = started;
+        return started;
+    }
+
+    /// <inheritdoc cref="Start{T}"/>
+    public ToolProcess<bool> Start(Func<ToolLoop, CancellationToken, Task> job, string name = "tool") => Start(
+        async (loop, stop) =>
+        {
+            await job(loop, stop);
+            return true;
+        },
+        name);
+
+    public void CutPower()
+    {
+        foreach (var process in Running)
+            process.End("loses power", isPowerCut: true);
+        Disk.PowerCut();
+    }
+
+    private static string AddressOf(int index) => $"10.0.6.{index + 1}";
+}

@@ -1,0 +1,149 @@
+using System.Globalization;
+using System.Runtime.ExceptionServices;
+using AkkaKv.Backup;
+using AkkaKv.Node;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>One run of a tool: the product's <see cref="ToolLoop"/> on a simulated machine.</summary>
+internal abstract class ToolProcess : ILog
+{
+    private readonly ToolHost _host;
+    private readonly string _name;
+    private readonly ToolNetwork _network;
+
+    protected ToolProcess(ToolHost host, string name, string address)
+    {
+        (_host, _name, Address, Life) = (host, name, address, new Life(host.World.Queue));
+        var clock = new SimulatedClock(Life, host.Hardware);
+        var workers = new SimulatedWorkers(Life, host.Hardware, clock, host.Random.Fork());
+        _network = new ToolNetwork(host.World, address, Life, workers);
+        var machine = new Machine
+        {
+            Clock = clock,
+            Disk = host.Disk.Mount(),
+            Network = _network,
+            Process = new SimulatedProcessFacts(Kill),
+            Random = new SeededRandomSource(host.Random.Fork()),
+            Workers = new OneThreadWorkers(workers, host.World),
+        };
+        Loop = new ToolLoop(machine, this);
+        host.World.Trace.Note(name, "starts");
+    }
+
+    public event Action? Ended;
+
+    public string Address { get; }
+
+    public Life Life { get; }
+
+    public ToolLoop Loop { get; }
+
+    public bool HasEnded => Life.IsOver;
+
+    /// <summary>Its job has returned.</summary>
+    public bool HasSucceeded { get; protected set; }
+
+    /// <summary>What its job has thrown.</summary>
+    public Exception? Thrown { get; protected set; }
+
+    public bool WasSignalled { get; private set; }
+
+    /// <summary>Its ends of its open connections.</summary>
+    public List<TcpEnd> Connections => [.. _host.World.Sites.SelectMany(site => site.Fabric.OpenEnds).Where(end => end.Host == Address)];
+
+    protected CancellationTokenSource Stopping { get; } = new();
+
+    /// <summary>SIGTERM, which cancels the job's token.</summary>
+    public void Terminate()
+    {
+        _host.World.Trace.Note(_name, "gets SIGTERM");
+        WasSignalled = true;
+        Loop.Post(Stopping.Cancel);
+    }
+
+    /// <summary>SIGKILL.</summary>
+    public void Kill() => End("is killed", isPowerCut: false);
+
+    /// <summary>SIGSTOP.</summary>
+    public void Pause() => Life.Pause();
+
+    /// <summary>SIGCONT.</summary>
+    public void Resume() => Life.Resume(_host.Random);
+
+    public void End(string how, bool isPowerCut)
+    {
+        if (HasEnded)
+            return;
+        _host.World.Trace.Note(_name, how);
+        Life.End();
+        _network.End(isPowerCut);
+        ((MountedDisk)Loop.Machine.Disk).End();
+        Ended?.Invoke();
+    }
+
+    public override string ToString() => _name;
+
+    void ILog.Debug(string format, params object?[] arguments)
+    {
+        if (_host.World.Trace.IsDetailed)
+            Write(format, arguments);
+    }
+
+    void ILog.Info(string format, params object?[] arguments) => Write(format, arguments);
+
+    void ILog.Warning(string format, params object?[] arguments) => Write(format, arguments);
+
+    void ILog.Error(string format, params object?[] arguments) => Write(format, arguments);
+
+    void ILog.Error(Exception cause, string format, params object?[] arguments)
+    {
+        Write(format, arguments);
+        if (!HasEnded)
+            _host.World.Fail("defect", $"{_name}: {cause}");
+    }
+
+    private void Write(string format, object?[] arguments)
+    {
+        if (HasEnded)
+            return;
+        _host.Log.Add(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments));
+        _host.World.Trace.Note(_name, $"| {_host.Log[^1]}");
+    }
+}
+
+/// <summary>A tool's process with the result of its job.</summary>
+internal sealed class ToolProcess<T> : ToolProcess
+{
+    private T? _result;
+
+    public ToolProcess(ToolHost host, string name, string address, Func<ToolLoop, CancellationToken, Task<T>> job)
+        : base(host, name, address) => Loop.Post(() => _ = RunAsync(job));
+
+    /// <summary>Returns what the job has returned, or throws what it has thrown.</summary>
+    public T GetResult()
+    {
+        if (Thrown is not null)
+            ExceptionDispatchInfo.Throw(Thrown);
+        return HasSucceeded ? _result! : throw new InvalidOperationException($"{this} has not finished its job.");
+    }
+
+    /// <summary>A process that was killed inside a step may still come to an end here, which must not count.</summary>
+    private async Task RunAsync(Func<ToolLoop, CancellationToken, Task<T>> job)
+    {
+        try
+        {
+            _result = await job(Loop, Stopping.Token);
+            HasSucceeded = !HasEnded;
+        }
+        catch (Exception thrown)
+        {
+            Thrown = HasEnded ? null : thrown;
+        }
+
+        End(Thrown is null ? "exits" : $"fails: {Thrown.Message}", isPowerCut: false);
+    }
+}
