@@ -266,6 +266,7 @@ public sealed class CommandEngine : IDisposable
         }
 
         MoveMarks.Disconnected(session);
+        Server.Checkpoints?.Forget(session);
         Sessions.Remove(session);
         session.Output.Clear();
     }

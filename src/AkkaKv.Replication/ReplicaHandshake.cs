@@ -43,6 +43,9 @@ public sealed class ReplicaHandshake
     /// <summary>It keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
     public bool UnderstandsStreamState { get; private set; }
 
+    /// <summary>It reads the stream for a backup or a copy, and nothing counts it or waits for it ("capa observer", AkkaKv's own).</summary>
+    public bool IsObserver { get; private set; }
+
     /// <summary>It could take its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
     public bool OffersRdbChannel { get; private set; }
 
@@ -119,6 +122,7 @@ public sealed class ReplicaHandshake
             UnderstandsEndMark |= Ascii.EqualsIgnoreCase(value, "eof"u8);
             UnderstandsPsync2 |= Ascii.EqualsIgnoreCase(value, "psync2"u8);
             UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
+            IsObserver |= Ascii.EqualsIgnoreCase(value, "observer"u8);
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             GivesRoleOnlyWithEverything |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);
             if (value.StartsWith("hash-seed-"u8))
@@ -127,7 +131,7 @@ public sealed class ReplicaHandshake
                 ShardName = Encoding.UTF8.GetString(value[Shard.Length..]);
             if (value.StartsWith("cluster:"u8))
                 ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
-            Member = QuorumStatement.TryRead(value) ?? Member;
+            Member = IsObserver ? null : QuorumStatement.TryRead(value) ?? Member;
         }
         else if (Ascii.EqualsIgnoreCase(option, "version"u8))
         {

@@ -195,6 +195,9 @@ public sealed record ReplicationFacts
     /// <summary>What the node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>How many backups and copies read the stream. They are not among the replicas.</summary>
+    public int Observers { get; init; }
+
     /// <summary>INFO's word for FAILOVER: <c>no-failover</c>, <c>waiting-for-sync</c> or <c>failover-in-progress</c>.</summary>
     public string FailoverState { get; init; } = "no-failover";
 

@@ -171,6 +171,9 @@ public interface IServerControl
     {
     }
 
+    /// <summary>Serves CHECKPOINT; null: this host does not.</summary>
+    ICheckpoints? Checkpoints => null;
+
     /// <summary>The tasks of CLUSTER MIGRATION; null: this host moves no slots.</summary>
     ISlotTasks? SlotTasks => null;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Commands.Handlers.Server;
 using static AkkaKv.Commands.Table.CommandFlags;
@@ -9,6 +10,39 @@ internal static class ServerReplicationRows
 {
     public static readonly CommandRow[] Rows =
     [
+        new("checkpoint", -2, "7.4.0", None)
+        {
+            Routing = Route.AnyShard,
+            Summary = "Finds one moment in all shards for a backup.",
+            Subcommands =
+            [
+                new("commit", 2, "7.4.0", Admin | NoScript | Stale | NoMulti, CheckpointCommands.Commit)
+                {
+                    Routing = Route.OneServerOnly,
+                    Summary = "Ends the hold, waits until the marked offset is committed, and tells whether the hold has lasted.",
+                    Complexity = "O(1)",
+                },
+                new("help", 2, "7.4.0", Loading | Stale, HelpCommand.Run)
+                {
+                    Routing = Route.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("mark", 3, "7.4.0", Admin | NoScript | Stale | NoMulti, CheckpointCommands.Mark)
+                {
+                    Routing = Route.OneServerOnly,
+                    Summary = "Tells the replication offset and the slots, and holds replies about later writes.",
+                    Syntax = "hold-milliseconds.int",
+                    Complexity = "O(1)",
+                },
+                new("nodes", 2, "7.4.0", Admin | NoScript | Loading | Stale, CheckpointCommands.Nodes)
+                {
+                    Routing = Route.LiveShards(MergeBy.First),
+                    Summary = "Lists the masters and data nodes, also through a router.",
+                    Complexity = "O(N)",
+                },
+            ],
+        },
         new("failover", -1, "6.2.0", Admin | NoScript | Stale, FailoverCommand.Run)
         {
             Routing = Route.OneServerOnly,

@@ -44,6 +44,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         }
 
         Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);
+        Checkpoints = new Checkpoints(context, Engine, Replication, Aof.Commits);
         Startup = new StartupLoad(saving, Persistence, Aof, settings, Replication, OnLoaded);
         Role = new RoleChanges(context, Replication, Startup, server);
         Status = new StatusReports(context, Engine, Replication);
@@ -69,6 +70,8 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
     public GatheringTalk? Gathering { get; }
 
     public KeyspaceTurn Turn { get; }
+
+    public Checkpoints Checkpoints { get; }
 
     public StartupLoad Startup { get; }
 

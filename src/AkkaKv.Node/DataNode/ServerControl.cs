@@ -132,6 +132,9 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public bool IsMoving(int slot) => parts.Mover?.IsMoving(slot) ?? false;
 
     /// <inheritdoc/>
+    public ICheckpoints Checkpoints => parts.Checkpoints;
+
+    /// <inheritdoc/>
     public ISlotTasks? SlotTasks => parts.Mover?.Tasks;
 
     /// <inheritdoc/>

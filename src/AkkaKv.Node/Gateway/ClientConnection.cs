@@ -46,6 +46,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>What is shown as both addresses of a client of the Unix socket, <c>path:0</c>; null: it has come by TCP.</summary>
     public string? UnixAddress { get; init; }
 
+    /// <summary>What the output of the running batch waits for.</summary>
+    public ReplyWait NextReply { get; set; }
+
     /// <summary>Called on the sending thread whenever everything queued has been sent: for a stream that feeds itself.</summary>
     public event Action? Drained;
 
@@ -233,13 +236,22 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             _isInDoubt = false;
             _turn!.Commits.HoldInDoubt(this);
         }
-        else if (session.Kind != SessionKind.Normal || !_turn!.Commits.Holds(this, isAfterWrite, isAboutData))
+        else if (session.Kind != SessionKind.Normal || !IsHeldByGate(isAfterWrite, isAboutData))
         {
             SendGuarded(session.Output);
             return;
         }
 
         (_held ??= new HeldReplies()).Begin(session.Output);
+    }
+
+    private bool IsHeldByGate(bool isAfterWrite, bool isAboutData)
+    {
+        var wait = NextReply;
+        NextReply = ReplyWait.ByBatch;
+        if (wait == ReplyWait.None && !isAfterWrite && !isAboutData)
+            return false;
+        return _turn!.Commits.Holds(this, isAfterWrite || wait == ReplyWait.AsWrite, isAboutData || wait == ReplyWait.AsWrite);
     }
 
     private void SendNow() => SendGuarded(Session.Output);

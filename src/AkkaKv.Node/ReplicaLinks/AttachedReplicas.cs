@@ -40,6 +40,7 @@ internal sealed class AttachedReplicas
     {
         (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
         FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
+        ObserverSyncs = new FullSyncs(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
         Refusals = new DialectRefusals(context, history);
     }
 
@@ -67,7 +68,13 @@ internal sealed class AttachedReplicas
     /// <summary>The full resynchronisations that are under way or waited for.</summary>
     public FullSyncs FullSyncs { get; }
 
-    /// <summary>The attached replicas as INFO shows them.</summary>
+    /// <summary>Those of observers. They have snapshots of their own, so that a slow one holds up no replica.</summary>
+    public FullSyncs ObserverSyncs { get; }
+
+    /// <summary>How many observers are attached.</summary>
+    public int ObserverCount => _replicas.Count - Roster.Count;
+
+    /// <summary>The attached replicas as INFO shows them, without observers.</summary>
     public ReplicaRoster Roster { get; } = new();
 
     /// <summary>Full resynchronisations asked for.</summary>
@@ -131,8 +138,12 @@ internal sealed class AttachedReplicas
         var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
         _replicas.Add(session.Id, replica);
-        _quorum?.Attached(session.Id, handshake);
-        Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
+        if (!handshake.IsObserver)
+        {
+            _quorum?.Attached(session.Id, handshake);
+            Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
+        }
+
         if (dialect is null)
             AskForDialect(feed, asked, offset, isTakeover);
         else
@@ -175,6 +186,9 @@ internal sealed class AttachedReplicas
     /// <summary>The attached replica of that number, or null.</summary>
     public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
+    /// <summary>The queue in which a replica or observer gets its snapshot.</summary>
+    public FullSyncs SyncsOf(ReplicaFeed feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
+
     /// <summary>REPLCONF ACK.</summary>
     public void Acknowledge(ClientSession session, long offset)
     {
@@ -204,6 +218,7 @@ internal sealed class AttachedReplicas
         Roster.Remove(session.Id);
         _quorum?.Detached(session.Id);
         FullSyncs.Leave(session.Id);
+        ObserverSyncs.Leave(session.Id);
         if (_replicas.Remove(session.Id, out var replica))
             replica.Actor.Stop();
     }
@@ -275,7 +290,7 @@ internal sealed class AttachedReplicas
         if (decision.IsContinue)
             BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
         else
-            FullSyncs.Ask(feed);
+            SyncsOf(feed).Ask(feed);
     }
 
     private void Count(SyncDecision decision, ReplicationId asked)

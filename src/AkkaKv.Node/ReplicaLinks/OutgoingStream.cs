@@ -76,7 +76,7 @@ internal sealed class OutgoingStream(ReplicationContext context, ReplicationHist
         _upkeptAt = now;
         history.Buffer.Trim();
         _effects.Clear();
-        upkeep.Step(now, !master.IsFollowing, replicas.Roster.Count, history.Buffer.IsActive, _effects);
+        upkeep.Step(now, !master.IsFollowing, replicas.Roster.Count + replicas.ObserverCount, history.Buffer.IsActive, _effects);
         foreach (var effect in _effects)
         {
             if (effect == UpkeepEffect.AppendPing)

@@ -22,6 +22,7 @@ internal static class ReplicaDialect
     /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
     {
+        { IsObserver: true } => Dialect.Current,
         { UnderstandsStreamState: true } => Dialect.Current,
         { HashSeedMark.Length: > 0 } => Dialect.Redis74,
         { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,

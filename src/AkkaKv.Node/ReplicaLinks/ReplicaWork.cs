@@ -21,7 +21,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
     /// <summary>The network can take more of the snapshot.</summary>
     internal sealed class NextPiece(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Ready(feed);
+        public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
     }
 
     /// <summary>A Redis was asked what it understands.</summary>

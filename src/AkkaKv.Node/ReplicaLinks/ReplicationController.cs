@@ -123,6 +123,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="OutgoingStream.LeavesBehind"/>
     public bool LeavesBehind => _stream.LeavesBehind;
 
+    /// <summary>The replication id.</summary>
+    public string HistoryId => _history.Id.ToString();
+
+    /// <inheritdoc cref="MasterRight.IsGranted"/>
+    public bool MayServe => _right.IsGranted;
+
     /// <summary>Whether the stream is kept for replicas, present ones or some that may come back.</summary>
     public bool IsStreamKept => _history.Buffer.IsActive;
 
@@ -206,6 +212,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void Cron()
     {
         _replicas.FullSyncs.Cron();
+        _replicas.ObserverSyncs.Cron();
         Quorum.Cron();
 
         // The offset must stand still for a replica to have everything; a PING would move it.

@@ -41,5 +41,6 @@ internal sealed class ReplicationParameters(ReplicationHistory history, StreamUp
     {
         replicas.Settings = replicas.Settings with { LagHardMax = limit.HardBytes, LagSoftMax = limit.SoftBytes, LagSoftMs = limit.SoftSeconds * 1000L };
         replicas.FullSyncs.Settings = replicas.FullSyncs.Settings with { KeptMax = limit.HardBytes };
+        replicas.ObserverSyncs.Settings = replicas.ObserverSyncs.Settings with { KeptMax = limit.HardBytes };
     }
 }

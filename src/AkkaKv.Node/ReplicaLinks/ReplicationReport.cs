@@ -27,6 +27,7 @@ internal static class ReplicationReport
                 .. replicas.Roster.Views(now)
                     .Select(replica => new ReplicaFacts(replica.Address, replica.Port, replica.State.InfoName(), replica.Offset, replica.LagSeconds)),
             ],
+            Observers = replicas.ObserverCount,
             Lease = fence is null ? null : new LeaseFacts(fence.Look(), fence.RemainingMs(), fence.Grants),
             FailoverState = failover.InfoName(),
             ReplicationId = place.Id.ToString(),

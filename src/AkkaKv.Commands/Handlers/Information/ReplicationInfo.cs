@@ -34,6 +34,11 @@ internal static class ReplicationInfo
                     $"ip={replica.Host},port={replica.Port},state={replica.State},offset={replica.Offset},lag={replica.LagSeconds}"));
         }
 
+        if (facts.Observers > 0)
+        {
+            text.Field("connected_observers", facts.Observers);
+        }
+
         text.Field("master_failover_state", facts.FailoverState);
         if (facts.ClusterId.Length > 0)
         {

@@ -21,6 +21,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The stream to the file; null while there is none, or while nobody relies on it.</summary>
     public AofStream? Stream { get; private set; }
 
+    /// <summary>Holds that replies wait for, too. <see cref="Look"/> must follow the end of one.</summary>
+    public CheckpointHolds Checkpoints { get; } = new();
+
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
@@ -58,22 +61,25 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         // The own file is one of those that a majority has.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
-        if (!waitsForFile && !waitsForOthers)
+        var checkpoint = isAboutData ? Checkpoints.Newest : 0;
+        if (!waitsForFile && !waitsForOthers && checkpoint == 0)
             return false;
         (waitsForOthers ? _held : _heldForFile).Enqueue(new Held(
             connection,
             waitsForFile ? Stream!.EndOffset : 0,
             waitsForOthers ? Quorum!.Offset : 0,
-            waitsForOthers ? Now + (long)Quorum!.ReplyTimeout.TotalMilliseconds : long.MaxValue));
+            waitsForOthers ? Now + (long)Quorum!.ReplyTimeout.TotalMilliseconds : long.MaxValue,
+            checkpoint));
         return true;
     }
 
     /// <summary>Takes output that a replaced master wrote before a majority had what it is about. Nothing can confirm it any more, so it fails as soon as its turn comes.</summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new Held(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>Looks once more whether anybody has to wait.</summary>
+    /// <summary>Looks once more whether anybody has to wait. A failover or a stop does not wait for a checkpoint.</summary>
     public bool OwesAnswers()
     {
+        Checkpoints.EndAll();
         Look();
         return !IsEmpty;
     }
@@ -90,6 +96,8 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>This node is a master no longer: clients that wait for a majority learn that the outcome is unknown.</summary>
     public void GiveUpQuorum()
     {
+        Checkpoints.EndAll();
+
         // What a majority has by now is known.
         Look();
 
@@ -113,6 +121,8 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
         while (queue.TryPeek(out var held))
         {
+            if (Checkpoints.LastsUpTo(held.Checkpoint))
+                return;
             if (held.IsInDoubt)
             {
                 held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -155,6 +165,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <param name="InFile">What the file must have; 0: nothing.</param>
     /// <param name="Elsewhere">What a majority must have; 0: nothing.</param>
     /// <param name="Until">When the client is told that nobody knows.</param>
+    /// <param name="Checkpoint">The newest hold that must have ended; 0: none.</param>
     /// <param name="IsInDoubt">See <see cref="HoldInDoubt"/>.</param>
-    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until, bool IsInDoubt = false);
+    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
 }

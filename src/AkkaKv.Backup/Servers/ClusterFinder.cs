@@ -1,0 +1,205 @@
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>
+/// Finds the masters of a cluster from any of its addresses. It remembers the nodes that it hears of and asks all of them at once, so that it depends neither on the first address
+/// nor on the view of a deposed master. Calls may overlap.
+/// </summary>
+internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
+{
+    /// <summary>How long other nodes may take to contradict a layout.</summary>
+    private const long GraceMs = 300;
+
+    private const long ForgetAfterMs = 600_000;
+    private const long ListenIntervalMs = 60_000;
+
+    private readonly List<Contact> _contacts = [new(access.Address, new NodeProbe(loop, access, access.Address) { MayBeSentinel = true })];
+    private readonly SingleMasterChoice _single = new(access.Address);
+    private readonly ShardChoice _shards = new();
+    private string _masterName = access.MasterName;
+    private string _clusterId = "";
+    private ClusterLayout? _last;
+    private long _listenAtMs = long.MinValue;
+
+    /// <summary>Makes one attempt. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
+    public async Task<ClusterLayout> FindAsync(CancellationToken stop)
+    {
+        var round = new Round(new Signal(loop));
+        var (deadlineMs, askAgainAtMs) = (long.MaxValue, loop.NowMs + GraceMs);
+        while (true)
+        {
+            stop.ThrowIfCancellationRequested();
+            foreach (var contact in _contacts.Except(round.Asked).ToList())
+            {
+                round.Asked.Add(contact);
+                round.Pending.Add(contact);
+                _ = AskAsync(contact, round, stop);
+            }
+
+            var views = round.Asked.Select(round.Views.GetValueOrDefault).OfType<NodeView>().ToList();
+            if (Choose(views, isFinal: round.Pending.Count == 0, out var master) is { } layout)
+            {
+                deadlineMs = Math.Min(deadlineMs, loop.NowMs + GraceMs);
+                if (loop.NowMs >= deadlineMs || round.Pending.TrueForAll(contact => contact.IsSlow))
+                {
+                    round.Pending.ForEach(contact => contact.IsSlow = true);
+                    return Remember(layout, master, views, stop);
+                }
+
+                await round.Changed.WaitAsync(deadlineMs - loop.NowMs, stop);
+            }
+            else if (round.Pending.Count == 0)
+            {
+                throw Explain(round, views);
+            }
+            else if (!await round.Changed.WaitAsync(askAgainAtMs - loop.NowMs, stop))
+            {
+                // The silent node may be a frozen master, which the others replace meanwhile.
+                askAgainAtMs = loop.NowMs + GraceMs;
+                foreach (var contact in round.Asked.Where(round.Views.ContainsKey))
+                    _ = AskAsync(contact, round, stop);
+            }
+        }
+    }
+
+    private async Task AskAsync(Contact contact, Round round, CancellationToken stop)
+    {
+        try
+        {
+            var view = round.Views[contact] = await contact.Probe.AskAsync(_masterName, stop);
+            contact.IsSlow = false;
+            Learn(view);
+        }
+        catch (Exception e)
+        {
+            round.Views.Remove(contact);
+            round.Failures[contact] = e as BackupException ?? new BackupException(Failure.Unreachable, $"{contact.Address} has given no usable answer: {e.Message}");
+        }
+
+        round.Pending.Remove(contact);
+        round.Changed.Notify();
+    }
+
+    private bool IsOurs(NodeView node)
+    {
+        if (_clusterId.Length > 0 && node.ClusterId.Length > 0)
+            return node.ClusterId == _clusterId;
+        if (node.IsSharded)
+            return _clusterId.Length == 0 && (_shards.Knows(node) || (_last is null && (node.Address == access.Address || node.ClusterId.Length > 0)));
+        return _last is null || node.IsSentinel || _single.Knows(node);
+    }
+
+    private void Learn(NodeView view)
+    {
+        if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || view.ClusterId != _clusterId))
+            return;
+        if (_clusterId.Length == 0 && _last is null)
+            _clusterId = view.ClusterId;
+        foreach (var peer in view.Peers)
+            Add(peer, isSentinel: false);
+        foreach (var sentinel in view.Sentinels)
+            Add(sentinel, isSentinel: true);
+    }
+
+    private void Add(HostPort address, bool isSentinel)
+    {
+        if (address.Port is <= 0 or > ushort.MaxValue || address.Host.Length == 0)
+            return;
+        var contact = _contacts.Find(known => known.Address == address);
+        if (contact is null)
+            _contacts.Add(contact = new Contact(address, new NodeProbe(loop, access, address) { MayBeSentinel = isSentinel }) { IsSentinel = isSentinel });
+        contact.NamedAtMs = loop.NowMs;
+    }
+
+    private ClusterLayout? Choose(List<NodeView> views, bool isFinal, out NodeView? master)
+    {
+        master = null;
+        if (_last?.IsSharded ?? views.Exists(node => node.IsSharded || node.MapVersion > 0))
+        {
+            var nodes = views.FindAll(node => node.IsSharded && IsOurs(node));
+            var masters = _shards.Choose(nodes);
+            var serving = views.FindAll(node => masters.Exists(shard => shard.Address == node.Address));
+            return serving.Count > 0 && serving.TrueForAll(IsOurs) ? new ClusterLayout(masters, serving.TrueForAll(node => node.HasCheckpoints), IsSharded: true, _clusterId) : null;
+        }
+
+        if (_last is null && views.Exists(node => node.IsDataNode) && views[0] is { IsSentinel: true, Masters.Count: > 1 } sentinel)
+            throw new BackupException(Failure.Usage, $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
+        master = _single.Choose(views.FindAll(node => !ClusterIds.Conflict(node.ClusterId, _clusterId) && node.Masters.Count <= 1), isFinal);
+        if (master is null)
+            return null;
+        var name = _last?.Masters[0].Shard ?? (master.HasCheckpoints ? master.ShardName : "master");
+        return new ClusterLayout([new ShardMaster(name, master.Address, SlotSet.All)], master.HasCheckpoints, IsSharded: false, master.ClusterId);
+    }
+
+    private ClusterLayout Remember(ClusterLayout layout, NodeView? master, List<NodeView> views, CancellationToken stop)
+    {
+        _last = layout;
+        foreach (var shard in layout.Masters)
+            Add(shard.Address, isSentinel: false);
+        if (master is not null)
+        {
+            _single.Remember(master, views);
+            Learn(master);
+            if (views[0] is { IsSentinel: true, Masters: [var watched] })
+                _masterName = watched.Name;
+            if (!master.HoldsLease && loop.NowMs >= _listenAtMs)
+            {
+                _listenAtMs = loop.NowMs + ListenIntervalMs;
+                _ = SentinelProbe.ListenAsync(loop, access, master.Address, HearSentinel, stop);
+            }
+        }
+
+        _contacts.RemoveAll(contact => contact.Address != access.Address && loop.NowMs - contact.NamedAtMs > ForgetAfterMs);
+        return layout;
+    }
+
+    private void HearSentinel(HostPort sentinel, string masterName)
+    {
+        if (_masterName.Length == 0)
+            _masterName = masterName;
+        if (_masterName == masterName)
+            Add(sentinel, isSentinel: true);
+    }
+
+    private BackupException Explain(Round round, List<NodeView> views)
+    {
+        var failures = round.Asked.Where(contact => !contact.IsSentinel).Select(round.Failures.GetValueOrDefault).OfType<BackupException>().ToList();
+
+        // While our own nodes accept the login, a refusal may come from another cluster's server at a reused address.
+        if (failures.Find(failure => !failure.IsTransient) is { } refusal && (_last is null || !views.Exists(node => node.IsDataNode && IsOurs(node))))
+            return refusal;
+        if (views.Count == 0 && failures.Count > 0)
+            return failures[0];
+        var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
+            .Concat(failures.Select(failure => failure.Message))
+            .DefaultIfEmpty("no node serves as one at present");
+        return new BackupException(Failure.Unreachable, $"No master was found through {access.Address}: {string.Join("; ", reasons.Take(3))}");
+    }
+
+    private sealed class Contact(HostPort address, NodeProbe probe)
+    {
+        public HostPort Address => address;
+
+        public NodeProbe Probe => probe;
+
+        public bool IsSentinel { get; init; }
+
+        public long NamedAtMs { get; set; }
+
+        /// <summary>It has missed the end of a round, and has not answered since.</summary>
+        public bool IsSlow { get; set; }
+    }
+
+    private sealed record Round(Signal Changed)
+    {
+        public List<Contact> Asked { get; } = [];
+
+        public List<Contact> Pending { get; } = [];
+
+        public Dictionary<Contact, NodeView> Views { get; } = [];
+
+        public Dictionary<Contact, BackupException> Failures { get; } = [];
+    }
+}

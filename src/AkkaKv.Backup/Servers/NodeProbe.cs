@@ -1,0 +1,143 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>Asks one server of any kind for its <see cref="NodeView"/>.</summary>
+internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort address)
+{
+    private ServerAccess? _login;
+
+    /// <summary>Whether the address may be a sentinel's, which can have another login than the data nodes, or none.</summary>
+    public bool MayBeSentinel { get; init; }
+
+    /// <summary>Reads host:port as Redis prints it, with or without brackets around an IPv6 address.</summary>
+    public static HostPort ReadAddress(string text)
+    {
+        var colon = Math.Max(0, text.LastIndexOf(':'));
+        return new HostPort(text[..colon].Trim('[', ']'), (int)InfoLines.NumberOf(text[colon..].TrimStart(':')));
+    }
+
+    /// <param name="masterName">The master to ask a sentinel for; empty: all.</param>
+    /// <param name="stop">Ends the wait.</param>
+    public async Task<NodeView> AskAsync(string masterName, CancellationToken stop)
+    {
+        BackupException? refusal = null;
+        foreach (var login in ListLogins().DistinctBy(login => (login.User, login.Password)))
+        {
+            try
+            {
+                using var connection = await ServerConnection.OpenAsync(loop, login, address, stop);
+                var server = await connection.RequireAsync(["INFO", "server"], stop);
+                var view = new NodeView(address, new InfoLines(server.Text));
+                _login = view.IsSentinel ? login : access;
+                if (view.IsSentinel)
+                    return await SentinelProbe.AskAsync(connection, view, masterName, stop);
+                if (login != access)
+                    continue;
+                var replication = await connection.RequireAsync(["INFO", "replication"], stop);
+                return await AskDataNodeAsync(connection, view with { Info = new InfoLines($"{server.Text}\r\n{replication.Text}") }, stop);
+            }
+            catch (BackupException e) when (e.Failure is Failure.Denied or Failure.Other)
+            {
+                refusal ??= e;
+            }
+        }
+
+        throw refusal ?? new BackupException(Failure.Unreachable, $"{address} is no longer a sentinel");
+    }
+
+    private static IEnumerable<HostPort> ListReplicationPeers(InfoLines info)
+    {
+        if (info["master_host"].Length > 0)
+            yield return info.Address("master_host", "master_port");
+        for (var index = 0; info[$"slave{index}"] is { Length: > 0 } line; index++)
+        {
+            var parts = InfoLines.Parts(line);
+            yield return ReadAddress($"{parts.GetValueOrDefault("ip")}:{parts.GetValueOrDefault("port")}");
+        }
+    }
+
+    private static int? ListenerPort(InfoLines info, string kind) => info.Lines
+        .Where(line => line.Name.StartsWith("listener", StringComparison.Ordinal) && line.Value.StartsWith($"name={kind},", StringComparison.Ordinal))
+        .Select(line => (int?)InfoLines.NumberOf(line.Value[(line.Value.LastIndexOf('=') + 1)..]))
+        .FirstOrDefault();
+
+    private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(Failure.Other, $"A server has listed invalid slots: {text}");
+
+    private static async Task<NodeView> AskAkkaKvAsync(ServerConnection connection, NodeView view, CancellationToken stop)
+    {
+        var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
+        if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
+        {
+            // An earlier release. Its router of several shards shows only by this refusal, and is passed by way of the replicas in INFO.
+            return view with { IsRouter = (await connection.CallAsync(["REPLCONF"], stop)).Text.Contains("router", StringComparison.Ordinal) };
+        }
+
+        if (reply.Items is not [var isRouted, var shardName, var mapVersion, var masters, var nodes, ..])
+            throw connection.Refusal("CHECKPOINT NODES", reply.Text);
+        return view with
+        {
+            HasCheckpoints = true,
+            IsRouter = isRouted.Integer == 1,
+            ShardName = shardName.Text,
+            MapVersion = mapVersion.Integer,
+            Masters = [.. masters.Items.Where(row => row.Items.Count >= 4).Select(row => new ListedMaster(row[0].Text, ReadAddress(row[1].Text), row[2].Integer, ReadSlots(row[3].Text)))],
+            Peers = [.. nodes.Items.Select(node => ReadAddress(node.Text))],
+        };
+    }
+
+    /// <summary>A line is: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that uses TLS.</summary>
+    private static NodeView ReadClusterNodes(NodeView view, string text)
+    {
+        var rows = text.Split('\n').Select(line => line.TrimEnd().Split(' ')).Where(row => row.Length >= 8 && !Has(row, "handshake")).ToList();
+        var replicas = rows.ToLookup(row => row[3], row => row[0]);
+        return view with
+        {
+            NodeId = rows.Find(row => Has(row, "myself"))?[0] ?? "",
+            Peers = [.. rows.Select(AddressOf)],
+            Masters =
+            [
+                .. rows.Where(row => Has(row, "master") && (row.Length > 8 || !Has(row, "fail")))
+                    .Select(row => new ListedMaster(row[0], AddressOf(row), (long)InfoLines.NumberOf(row[6]), SlotsOf(row)) { ReplicaIds = [.. replicas[row[0]]] }),
+            ],
+        };
+
+        static bool Has(string[] row, string flag) => row[2].Split(',').Contains(flag);
+
+        static SlotSet SlotsOf(string[] row) => ReadSlots(string.Join(',', row.Skip(8).Where(slots => !slots.StartsWith('['))));
+
+        HostPort AddressOf(string[] row) => Has(row, "myself") ? view.Address : ReadAddress(row[1].Split('@')[0]);
+    }
+
+    private IEnumerable<ServerAccess> ListLogins()
+    {
+        yield return _login ?? access;
+        yield return access;
+        if (!MayBeSentinel)
+            yield break;
+        var password = access.SentinelPassword.Length > 0 ? access.SentinelPassword : access.Password;
+        yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password };
+        yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password };
+        yield return new ServerAccess { Address = address, Tls = access.Tls };
+    }
+
+    private async Task<NodeView> AskDataNodeAsync(ServerConnection connection, NodeView view, CancellationToken stop)
+    {
+        if (view.Info["akkakv_version"].Length > 0)
+            view = await AskAkkaKvAsync(connection, view, stop);
+        if (view is { IsSharded: true, HasCheckpoints: false })
+            return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
+
+        // Nodes name each other by the ports that they use among themselves. Where all have the same two ports, this node's tell which is ours.
+        var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
+        var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
+        return view with
+        {
+            Masters = [.. view.Masters.Select(master => master with { Address = Translate(master.Address) })],
+            Peers = [.. view.Peers.Concat(ListReplicationPeers(view.Info)).Select(Translate)],
+        };
+
+        HostPort Translate(HostPort named) => named.Port == unwanted && wanted > 0 ? named with { Port = wanted.Value } : named;
+    }
+}

@@ -1,0 +1,56 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>Finds sentinels, and asks them for their masters.</summary>
+internal static class SentinelProbe
+{
+    /// <summary>Sentinels greet each other every two seconds.</summary>
+    private const long ListenMs = 2_500;
+
+    /// <summary>Adds the master of that name to the view, or all masters if the name is empty.</summary>
+    public static async Task<NodeView> AskAsync(ServerConnection connection, NodeView view, string masterName, CancellationToken stop)
+    {
+        var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
+            .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All)).ToList();
+        if (all.Count == 0)
+            throw new BackupException(Failure.Unreachable, $"The sentinel at {view.Address} watches no master yet");
+        var masters = all.FindAll(master => masterName.Length == 0 || master.Name == masterName);
+        if (masters.Count == 0)
+            throw new BackupException(Failure.Usage, $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
+
+        // During a failover only this command names the promoted replica, while the epoch is the new one already.
+        if ((await connection.CallAsync(["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masters[0].Name], stop)).Items is [var host, var port])
+            masters[0] = masters[0] with { Address = NodeProbe.ReadAddress($"{host.Text}:{port.Text}") };
+        var others = await connection.CallAsync(["SENTINEL", "SENTINELS", masters[0].Name], stop);
+        return view with { Masters = masters, Peers = [.. masters.Select(master => master.Address)], Sentinels = [.. others.Items.Select(AddressOf)] };
+    }
+
+    /// <summary>Listens at a master for one round of greetings, and reports each sentinel with its name for that master.</summary>
+    public static async Task ListenAsync(ToolLoop loop, ServerAccess access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
+    {
+        const string channel = "__sentinel__:hello";
+        try
+        {
+            using var connection = await ServerConnection.OpenAsync(loop, access, master, stop);
+            if ((await connection.CallAsync(["PUBSUB", "NUMSUB", channel], stop)).Items is not [_, { Integer: > 0 }])
+                return;
+            await connection.RequireAsync(["SUBSCRIBE", channel], stop);
+            connection.SilenceMaxMs = ListenMs;
+            for (var untilMs = loop.NowMs + ListenMs; loop.NowMs < untilMs;)
+            {
+                if ((await connection.ReadAsync(stop)).Items is [_, _, var greeting] && greeting.Text.Split(',') is [var host, var port, _, _, var name, _, _, _])
+                    heard(NodeProbe.ReadAddress($"{host}:{port}"), name);
+            }
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            // The replicas lead to a new master, too.
+        }
+    }
+
+    private static HostPort AddressOf(RespValue instance) => NodeProbe.ReadAddress($"{Field(instance, "ip")}:{Field(instance, "port")}");
+
+    private static string Field(RespValue instance, string name) => instance.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
+}

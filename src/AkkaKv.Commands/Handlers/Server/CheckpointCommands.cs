@@ -1,0 +1,46 @@
+using AkkaKv.Commands.Host;
+
+namespace AkkaKv.Commands.Handlers.Server;
+
+/// <summary>CHECKPOINT, by which a backup finds one moment in the replication streams of all shards.</summary>
+internal static class CheckpointCommands
+{
+    private const int HoldMaxMs = 1000;
+
+    public static void Mark(CommandContext context)
+    {
+        if (!context.TryReadInteger(2, out long holdMs))
+        {
+            return;
+        }
+
+        if (holdMs is < 0 or > HoldMaxMs)
+        {
+            context.Reply.Error($"ERR The hold must be between 0 and {HoldMaxMs} milliseconds");
+        }
+        else if (context.Session.Router is not null)
+        {
+            // A mark belongs to a connection, and a router's clients share theirs.
+            context.Reply.Error("ERR Send CHECKPOINT MARK to a master, not to a router; CHECKPOINT NODES lists the nodes"u8);
+        }
+        else
+        {
+            Find(context)?.Mark(context.Session, (int)holdMs);
+        }
+    }
+
+    public static void Commit(CommandContext context) => Find(context)?.Commit(context.Session);
+
+    public static void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
+
+    private static ICheckpoints? Find(CommandContext context)
+    {
+        ICheckpoints? checkpoints = context.Engine.Server.Checkpoints;
+        if (checkpoints is null)
+        {
+            context.Reply.Error("ERR This host has no checkpoints"u8);
+        }
+
+        return checkpoints;
+    }
+}

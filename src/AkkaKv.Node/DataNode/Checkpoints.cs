@@ -1,0 +1,142 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>
+/// CHECKPOINT. A backup marks all masters, and commits when all have answered. If every hold has lasted, no write behind a mark was acknowledged before the last mark, so the marks are
+/// one moment. Used on the keyspace's turn.
+/// </summary>
+/// <remarks>The hold delays replies in the <see cref="CommitGate"/>, not commands. Pauses, expiry, eviction and replication go on as without it.</remarks>
+internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
+{
+    /// <summary>A longer timer can be this late, so the last milliseconds of a hold are counted one by one.</summary>
+    private const long TimerSlackMs = 4;
+
+    private readonly Dictionary<long, OpenMark> _marks = [];
+
+    private string? Refusal => replication.IsReplica ? "READONLY This node is a replica; checkpoints are taken at its master"
+        : !replication.MayServe ? "TRYAGAIN This master may not serve at present"
+        : engine.Cluster is { IsKnown: false } ? "CLUSTERDOWN This node has not heard yet which shard has which slots"
+        : null;
+
+    /// <inheritdoc/>
+    public void Mark(ClientSession session, int holdMs)
+    {
+        Forget(session);
+        var reply = session.Reply;
+        if (Refusal is { } refusal)
+        {
+            reply.Error(refusal);
+            return;
+        }
+
+        var changes = engine.Propagation.Changes;
+        var hold = holdMs == 0 ? 0 : gate.Checkpoints.Begin(() => engine.Propagation.Changes != changes);
+        var mark = _marks[session.Id] = new OpenMark(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
+        EndWhenDue(mark);
+        if (session.Host is ClientConnection { NextReply: ReplyWait.ByBatch } connection)
+            connection.NextReply = ReplyWait.None;
+        reply.Array(6);
+        reply.Bulk(mark.HistoryId);
+        reply.Integer(replication.Offset);
+        reply.Bulk(mark.Slots);
+        reply.Integer(engine.Server.UnixTimeMicroseconds / 1000);
+        reply.Bulk(context.ShardName);
+        reply.Bulk(replication.ClusterId);
+    }
+
+    /// <inheritdoc/>
+    public void Commit(ClientSession session)
+    {
+        if (!_marks.Remove(session.Id, out var mark))
+        {
+            session.Reply.Error(Refusal ?? "ERR CHECKPOINT COMMIT without MARK");
+            return;
+        }
+
+        var hasLasted = EndHold(mark);
+        if ((Refusal ?? (mark.HistoryId == replication.HistoryId ? null : "TRYAGAIN The replication id has changed since the mark")) is { } refusal)
+        {
+            session.Reply.Error(refusal);
+            return;
+        }
+
+        // A slot that has left since the mark may have been written at a shard that was not held.
+        session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
+        (session.Host as ClientConnection)?.NextReply = ReplyWait.AsWrite;
+    }
+
+    /// <inheritdoc/>
+    public void Forget(ClientSession session)
+    {
+        if (_marks.Remove(session.Id, out var mark))
+            EndHold(mark);
+    }
+
+    /// <inheritdoc/>
+    public void ListNodes(ClientSession session)
+    {
+        var view = engine.Cluster is { IsKnown: true } cluster ? cluster.View : ClusterView.Unknown;
+        var shards = view.Shards.Where(shard => !shard.Master.IsDown || view.HasOrAwaitsSlots(shard.Name)).ToList();
+        var reply = session.Reply;
+        reply.Array(5);
+        reply.Integer(session.IsRouted ? 1 : 0);
+        reply.Bulk(context.ShardName);
+        reply.Integer(view.Map?.Version ?? 0);
+        reply.Array(shards.Count);
+        foreach (var shard in shards)
+        {
+            reply.Array(4);
+            reply.Bulk(shard.Name);
+            reply.Bulk(shard.Master.ToString());
+            reply.Integer(shard.Epoch);
+            reply.Bulk(string.Join(',', view.Map!.RangesOf(shard.Name)));
+        }
+
+        var standing = replication.Quorum.Standing;
+        var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members).Union(session.IsRouted ? [standing.Name] : []).ToList();
+        reply.Array(nodes.Count);
+        foreach (var node in nodes)
+            reply.Bulk(node);
+    }
+
+    /// <summary>A slot that is changing its owner is left out: another master may be serving it.</summary>
+    private string ListServedSlots()
+    {
+        if (engine.Cluster is not { View.Map: { } map } cluster)
+            return new SlotRange(0, KeySlot.Count - 1).ToString();
+        var owned = map.RangesOf(cluster.ShardName);
+        if (!cluster.HoldsAny && !cluster.MayAwaitAny)
+            return string.Join(',', SlotRange.Join(owned));
+        var nowMs = engine.Server.TimestampNanoseconds / 1_000_000;
+        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
+        var excluded = SlotRange.Join(unsettled.Select(slot => new SlotRange(slot, slot)));
+        return string.Join(',', SlotRange.Join(owned.SelectMany(range => range.Without(excluded))));
+    }
+
+    private void EndWhenDue(OpenMark mark)
+    {
+        if (!gate.Checkpoints.LastsUpTo(mark.Hold))
+            return;
+        var remainingMs = mark.UntilMs - context.MonotonicMs;
+        if (remainingMs > 0)
+            context.Later(Math.Max(1, remainingMs - TimerSlackMs), () => EndWhenDue(mark));
+        else
+            EndHold(mark);
+    }
+
+    private bool EndHold(OpenMark mark)
+    {
+        var hasLasted = gate.Checkpoints.End(mark.Hold);
+        gate.Look();
+        return hasLasted;
+    }
+
+    private sealed record OpenMark(long Hold, long UntilMs, string HistoryId, string Slots);
+}
