@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -19,8 +18,6 @@ namespace AkkaKv.Commands.Cluster;
 internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)
 {
     private const int LengthMax = 128;
-
-    private static readonly Lazy<int[]> Tags = new(FindTags);
 
     /// <summary>The same for the nodes of a shard that share a hash seed. It does not give the seed away.</summary>
     public static uint TableOf(string shardName, ulong hashSeed) =>
@@ -83,24 +80,5 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
     }
 
     /// <inheritdoc/>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{MapVersion}.{Base}.{Table}-{{{Tags.Value[Slot]}}}-{Position}");
-
-    /// <summary>For each slot the smallest positive number whose digits hash to it.</summary>
-    private static int[] FindTags()
-    {
-        int[] tags = new int[KeySlot.Count];
-        Span<byte> digits = stackalloc byte[10];
-        for (int number = 1, missing = tags.Length; missing > 0; number++)
-        {
-            Utf8Formatter.TryFormat(number, digits, out int length);
-            int slot = KeySlot.Of(digits[..length]);
-            if (tags[slot] == 0)
-            {
-                tags[slot] = number;
-                missing--;
-            }
-        }
-
-        return tags;
-    }
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{MapVersion}.{Base}.{Table}-{{{SlotTags.Of(Slot)}}}-{Position}");
 }

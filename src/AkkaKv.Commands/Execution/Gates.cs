@@ -88,7 +88,8 @@ internal sealed class Gates
 
         // Any command may find memory short and evict; a transaction's queue takes memory too.
         if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Keep(nowMs, session.Output.Length) && !fromMaster
-            && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued))))
+            && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
+            && !ImportMarks.PassesMemoryLimit(session, row, request))
         {
             return ErrorText.OutOfMemory;
         }

@@ -58,6 +58,9 @@ public sealed class ClientSession
     /// <summary>Whether a router opened it for a client of its own (CLIENT ROUTED): it wants the master and nobody else.</summary>
     public bool IsRouted { get; internal set; }
 
+    /// <summary>It has sent CHECKPOINT MARK, which takes an administrator's rights.</summary>
+    internal bool IsBackupTool { get; set; }
+
     /// <summary>Null unless its router has proved that it knows the cluster's secret.</summary>
     public RouterLink? Router { get; internal set; }
 

@@ -28,7 +28,7 @@ internal static class EnumerationCommands
         {
             Reply = context.Reply,
             Pattern = context.Args[1],
-            NowMs = context.NowMs,
+            NowMs = ExpiryClockMs(context),
             Foreign = context.Engine.ForeignKeys,
         };
         ulong cursor = 0;
@@ -50,7 +50,7 @@ internal static class EnumerationCommands
             return;
         }
 
-        KeyCollector collector = new() { Reply = context.Reply, Pattern = "*"u8, NowMs = context.NowMs, Foreign = context.Engine.ForeignKeys };
+        KeyCollector collector = new() { Reply = context.Reply, Pattern = "*"u8, NowMs = ExpiryClockMs(context), Foreign = context.Engine.ForeignKeys };
         if (!TryParseScanOptions(context, ref collector, out long count))
         {
             return;
@@ -113,6 +113,9 @@ internal static class EnumerationCommands
 
         context.Reply.NullBulk();
     }
+
+    /// <summary>An import source also sees expired keys, since it alone can remove them.</summary>
+    private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.ImportMode ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)
     {

@@ -25,6 +25,7 @@ internal static class CheckpointCommands
         }
         else
         {
+            context.Session.IsBackupTool = true;
             Find(context)?.Mark(context.Session, (int)holdMs);
         }
     }

@@ -1,0 +1,181 @@
+using System.Collections;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>Applies a batch in rounds of one transaction for each shard. A command that spans shards ends the round for its slots, and is then replaced by commands that do not.</summary>
+internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
+{
+    private const int PairsPerCommandMax = 256;
+
+    /// <summary>The values that these commands read are in memory together.</summary>
+    private const int CrossingsPerRoundMax = 16;
+
+    private readonly BitArray _waitingSlots = new(KeySlot.Count);
+
+    /// <summary>For each shard the batch's entries in this round, and the entry behind each command of its transaction.</summary>
+    private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
+    private readonly List<(int Slot, BackupException Error)> _errors = [];
+
+    /// <summary>Whether commands may have carried the effects of a loss into other slots.</summary>
+    private bool _linksSlots;
+
+    private SlotSet Lost => _linksSlots && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
+
+    /// <summary>Returns the lost slots and forgets them.</summary>
+    public SlotSet TakeLost()
+    {
+        var lost = Lost;
+        (claim.Lost, _linksSlots) = (SlotSet.None, false);
+        return lost;
+    }
+
+    /// <summary>Empties the batch when all of it is acknowledged.</summary>
+    public async Task ApplyAsync(CommandBatch batch, CancellationToken stop)
+    {
+        _linksSlots |= batch.LinksSlots;
+        var crossings = new List<int>();
+        while (batch.Count > 0)
+        {
+            CommandBatch? replacement = null;
+            await claim.RetryAsync(
+                async () =>
+                {
+                    Plan(batch, crossings);
+                    await Task.WhenAll(masters.Shards.Select((shard, index) => SendAsync(shard, batch, _parts[index].Entries, _parts[index].Origins, stop)));
+                    if (crossings.Count > 0)
+                        replacement = await ReplaceAsync(batch, crossings, stop);
+                },
+                stop);
+            await ThrowErrorsAsync(stop);
+            if (replacement is null)
+                break;
+            await ApplyAsync(replacement, stop);
+            SetApplied(batch, crossings);
+        }
+
+        batch.Clear();
+    }
+
+    private static void SetApplied(CommandBatch batch, List<int> entries)
+    {
+        foreach (var index in entries)
+            batch[index].IsApplied = true;
+    }
+
+    private void Plan(CommandBatch batch, List<int> crossings)
+    {
+        while (_parts.Count < masters.Shards.Count)
+            _parts.Add(([], []));
+        _parts.ForEach(part => part.Entries.Clear());
+        _waitingSlots.SetAll(false);
+        crossings.Clear();
+        for (var index = 0; index < batch.Count; index++)
+        {
+            if (batch[index].IsApplied)
+                continue;
+            var slots = batch.SlotsOf(index);
+            var (owner, waits, crosses) = (masters.IndexOfOwner(slots[0]), false, false);
+            foreach (var slot in slots)
+            {
+                waits |= _waitingSlots[slot];
+                crosses |= masters.IndexOfOwner(slot) != owner;
+            }
+
+            CheckLimits(masters.Shards[owner], batch, index);
+            if (!waits && !crosses)
+            {
+                _parts[owner].Entries.Add(index);
+                continue;
+            }
+
+            foreach (var slot in slots)
+                _waitingSlots[slot] = true;
+            if (!waits && crossings.Count < CrossingsPerRoundMax)
+                crossings.Add(index);
+        }
+    }
+
+    /// <summary>After a failed SELECT a transaction would go on in the wrong database, and a request that is too long ends the connection.</summary>
+    private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
+    {
+        if (batch[index].Database >= shard.Facts.Databases)
+            throw shard.Refusal(batch.Describe(index), $"it has only {shard.Facts.Databases} databases. Raise the target's akkakv.keyspace.databases and run this again.");
+        var length = batch.BytesOf(index).Length;
+        if (length >= shard.Facts.RequestBytesMax)
+            throw shard.Refusal(batch.Describe(index), $"the command has {length} bytes. Raise the target's client-query-buffer-limit and run this again.");
+        if (length <= shard.Facts.ArgumentBytesMax)
+            return;
+        var command = batch.Parse(index);
+        for (var i = 0; i < command.Count; i++)
+        {
+            if (command[i].Length > shard.Facts.ArgumentBytesMax)
+                throw shard.Refusal(batch.Describe(index), $"a value has {command[i].Length} bytes. Raise the target's proto-max-bulk-len and run this again.");
+        }
+    }
+
+    private Task SendAsync(TargetShard shard, CommandBatch batch, List<int> entries, List<int> origins, CancellationToken stop)
+    {
+        if (entries.Count == 0)
+            return Task.CompletedTask;
+        origins.Clear();
+        var transaction = new ShardTransaction
+        {
+            Describe = command => batch.Describe(OriginOf(command)),
+            OnError = (command, error) => NoteError(shard, batch, OriginOf(command), error),
+            OnApplied = () => SetApplied(batch, entries),
+        };
+        for (var next = 0; next < entries.Count;)
+        {
+            var (first, end) = (batch[entries[next]], next + 1);
+            var output = transaction.Next(first.Database);
+            while (origins.Count < transaction.Count)
+                origins.Add(entries[next]);
+            if (first.IsPair)
+            {
+                while (end < entries.Count && end - next < PairsPerCommandMax && batch[entries[end]] is { IsPair: true } pair && pair.Database == first.Database)
+                    end++;
+                RequestWriter.WriteHeader(output, 1 + (2 * (end - next)));
+                RequestWriter.WriteArgument(output, "MSET"u8);
+            }
+
+            for (; next < end; next++)
+                output.Write(batch.BytesOf(entries[next]));
+        }
+
+        return claim.RunAsync(shard, transaction, stop);
+
+        int OriginOf(int command) => origins[Math.Min(command, origins.Count - 1)];
+    }
+
+    private async Task<CommandBatch> ReplaceAsync(CommandBatch batch, List<int> crossings, CancellationToken stop)
+    {
+        var commands = crossings.Select(index => new CrossShardCommand(masters, batch, index)).ToList();
+        commands.ForEach(command => command.SendReads());
+        var replacement = new CommandBatch();
+        foreach (var (command, index) in commands.Zip(crossings))
+            await command.ReplaceAsync(replacement, (shard, error) => NoteError(shard, batch, index, error), stop);
+        return replacement;
+    }
+
+    private void NoteError(TargetShard shard, CommandBatch batch, int index, string error)
+    {
+        var advice = error.Contains("Cluster mode", StringComparison.Ordinal)
+            ? "Use a target without shards, or start from a snapshot that was taken after this command."
+            : "Check that no client writes to the target and that its limits are those of the source, and run this again.";
+        if (!Lost.Has(batch.SlotsOf(index)[0]))
+            _errors.Add((batch.SlotsOf(index)[0], new BackupException(Failure.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
+    }
+
+    /// <summary>An error may follow from a loss that is not known yet. Such slots are written again anyway.</summary>
+    private async Task ThrowErrorsAsync(CancellationToken stop)
+    {
+        if (_errors.Count == 0)
+            return;
+        await claim.CheckAsync(stop);
+        _errors.RemoveAll(error => Lost.Has(error.Slot));
+        if (_errors.Count > 0)
+            throw _errors[0].Error;
+    }
+}

@@ -1,0 +1,215 @@
+using System.Text;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>An AkkaKv node or cluster as the target of a restore or copy. One batch is filled while the one before it is applied.</summary>
+/// <remarks>Commands must come from a replication stream or a snapshot: conditions such as that of MSETNX are assumed to have held.</remarks>
+internal sealed class ClusterTarget : ITarget, IDisposable
+{
+    private const long IdleCheckIntervalMs = 1_000;
+
+    private readonly ToolLoop _loop;
+    private readonly ServerAccess _access;
+    private readonly TargetOptions _options;
+    private readonly TargetMasters _masters;
+    private readonly TargetClaim _claim;
+    private readonly BatchSender _sender;
+
+    /// <summary>A batch outlives the call that has sent it, and that call's token.</summary>
+    private readonly CancellationTokenSource _disposed = new();
+    private CommandBatch _filling = new();
+    private CommandBatch _sent = new();
+    private Task _sending = Task.CompletedTask;
+    private long _nextCheckMs = long.MinValue;
+
+    private ClusterTarget(ToolLoop loop, ServerAccess access, TargetOptions options)
+    {
+        (_loop, _access, _options) = (loop, access, options);
+        _masters = new TargetMasters(loop, access, options.PatienceMs);
+        _claim = new TargetClaim(loop, _masters, options);
+        _sender = new BatchSender(_masters, _claim);
+    }
+
+    public bool IsFull => _filling.IsFull;
+
+    /// <summary>Connects to the masters, and writes nothing.</summary>
+    public static async Task<ClusterTarget> OpenAsync(ToolLoop loop, ServerAccess access, TargetOptions options, CancellationToken stop)
+    {
+        var target = new ClusterTarget(loop, access, options);
+        await target._masters.RetryAsync(() => Task.CompletedTask, stop);
+        return target;
+    }
+
+    public static bool IsMark(ReadOnlySpan<byte> key) => ImportMarks.IsKey(key);
+
+    public async Task<TargetState> InspectAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        TargetState? state = null;
+        await _masters.RetryAsync(async () => state = await ReadStateAsync(stop), stop);
+        return state!;
+    }
+
+    /// <summary>Marks every shard, turns import-mode on, and stops any former run that is still writing.</summary>
+    public Task BeginAsync(CancellationToken stop)
+    {
+        _claim.KeepsImportMode = true;
+        return _claim.RetryAsync(() => _masters.TellEmptyShardsAsync(SetImportMode("yes"), stop), stop);
+    }
+
+    public void Write(int database, in Arguments command) => _filling.Add(database, command);
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => _filling.AddString(database, key, value);
+
+    public async ValueTask MakeRoomAsync(CancellationToken stop)
+    {
+        await _sending.WaitAsync(stop);
+        if (_filling.Count == 0)
+            return;
+        stop.ThrowIfCancellationRequested();
+        (_filling, _sent, _nextCheckMs) = (_sent, _filling, long.MinValue);
+        _sending = _sender.ApplyAsync(_sent, _disposed.Token);
+    }
+
+    public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob: null, stop);
+
+    /// <summary>Removes the keys that match a pattern, in all databases.</summary>
+    public Task ClearMatchingAsync(byte[] glob, CancellationToken stop) => RemoveAsync(SlotSet.All, database: null, glob, stop);
+
+    /// <summary>The same in some slots, and in one database or all.</summary>
+    public Task ClearMatchingAsync(byte[] glob, SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob, stop);
+
+    /// <summary>A refusal is thrown at once, and the target stays usable.</summary>
+    public async Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+
+        // Later words may be secrets.
+        var name = string.Join(' ', Enumerable.Range(0, Math.Min(2, command.View.Count)).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
+        await _claim.RetryAsync(
+            async () =>
+            {
+                await _masters.EachAsync(shard => _claim.RunAsync(shard, Transaction(shard), stop));
+                await _masters.TellEmptyShardsAsync(command, stop);
+                await _masters.EachAsync(shard => shard.CheckRoleAsync(stop));
+            },
+            stop);
+
+        ShardTransaction Transaction(TargetShard shard)
+        {
+            var transaction = new ShardTransaction
+            {
+                Describe = _ => name,
+                OnError = (_, error) =>
+                {
+                    if (name != "FUNCTION DELETE" || error != "ERR Library not found")
+                        throw shard.Refusal(name, error);
+                },
+            };
+            RequestWriter.Write(transaction.Next(0), command.View);
+            return transaction;
+        }
+    }
+
+    public async Task<SlotSet> CommitAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        if (_loop.NowMs >= _nextCheckMs)
+        {
+            await _claim.CheckAsync(stop);
+            _nextCheckMs = _loop.NowMs + IdleCheckIntervalMs;
+        }
+
+        return _sender.TakeLost();
+    }
+
+    /// <summary>Sets <see cref="TargetMark.IsComplete"/>. Any loss resets it.</summary>
+    public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        _claim.IsComplete = isComplete && _claim.Lost.IsEmpty;
+        await _claim.RunEverywhereAsync(_ => new(), stop);
+    }
+
+    /// <summary>Sets <see cref="TargetMark.SuspendedAt"/>, unless something was lost since the last commit. Any later write resets it.</summary>
+    public async Task SuspendAsync(string position, CancellationToken stop)
+    {
+        _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
+        try
+        {
+            await _claim.RunEverywhereAsync(_ => new(), stop);
+        }
+        finally
+        {
+            _claim.Suspension = null;
+        }
+    }
+
+    /// <summary>Turns import-mode off, and removes the marks last. Without <see cref="BeginAsync"/> it ends another run's job.</summary>
+    public async Task FinishAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        var hasBegun = _claim.KeepsImportMode;
+        await _claim.CheckAsync(stop);
+        RefuseLoss();
+        _claim.KeepsImportMode = false;
+        await BroadcastAsync(SetImportMode("no"), stop);
+        RefuseLoss();
+        await _claim.RemoveMarksAsync(stop);
+
+        void RefuseLoss()
+        {
+            if (hasBegun && !_claim.Lost.IsEmpty)
+                throw new BackupException(Failure.Unreachable, $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
+        }
+    }
+
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        _masters.Dispose();
+    }
+
+    private static OwnedArguments SetImportMode(string value) => new([.. ((string[])["CONFIG", "SET", "import-mode", value]).Select(Encoding.ASCII.GetBytes)]);
+
+    /// <summary>User names are bytes, which ACL LIST lines carry as Latin-1.</summary>
+    private static string AsLatin1(string name) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(name));
+
+    private async Task DrainAsync(CancellationToken stop)
+    {
+        await MakeRoomAsync(stop);
+        await _sending.WaitAsync(stop);
+    }
+
+    private async Task RemoveAsync(SlotSet slots, int? database, byte[]? glob, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        await new KeyRemoval(_masters, _claim, _sender).RunAsync(slots, database, glob, stop);
+    }
+
+    private async Task<TargetState> ReadStateAsync(CancellationToken stop)
+    {
+        var marks = await _masters.SurveyAsync(stop);
+        var users = new SortedSet<string>(StringComparer.Ordinal);
+        await _masters.EachAsync(async shard =>
+        {
+            var names = await shard.Connection.RequireAsync(["ACL", "USERS"], stop);
+            users.UnionWith(names.Items.Select(name => Encoding.Latin1.GetString(name.Bytes)));
+            await shard.CheckRoleAsync(stop);
+        });
+        var mark = MarkValue.Summarize(marks.Values, _masters.Shards);
+        _claim.Inherited = mark?.SuspendedAt is not null && mark.Job == _options.Job ? marks : null;
+        var facts = _masters.Shards.Select(shard => shard.Facts).ToList();
+        string[] needed = ["default", _access.User, .. facts.Select(master => master.MasterUser)];
+        return new TargetState(
+            Math.Max(0, facts.Sum(master => master.Keys) - marks.Count),
+            facts.Count,
+            facts.Min(master => master.Databases),
+            mark,
+            [.. users],
+            [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()]);
+    }
+}

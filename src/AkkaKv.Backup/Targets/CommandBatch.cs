@@ -1,0 +1,198 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>Encoded commands with their slots. They are assigned to shards only when they are sent, since slots may move until then.</summary>
+internal sealed class CommandBatch
+{
+    /// <summary>A master executes its part without a break, which takes a few milliseconds at these limits.</summary>
+    private const int FullBytes = 512 * 1024;
+    private const int FullCount = 4096;
+
+    private const int PairBytesMax = 1024;
+    private const int FramingBytesMax = 32;
+    private const int ShownKeyBytesMax = 100;
+
+    private readonly List<Entry> _entries = [];
+    private readonly List<int> _slots = [];
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    private readonly RequestBuilder _part = new();
+    private ArrayBufferWriter<byte> _bytes = new();
+
+    public int Count => _entries.Count;
+
+    public bool IsFull => _bytes.WrittenCount >= FullBytes || Count >= FullCount;
+
+    /// <summary>Whether a command carries data from one slot to another.</summary>
+    public bool LinksSlots => _slots.Count > Count;
+
+    private static ReadOnlySpan<byte> SetHeader => "*3\r\n$3\r\nSET\r\n"u8;
+
+    public ref Entry this[int index] => ref CollectionsMarshal.AsSpan(_entries)[index];
+
+    public ReadOnlySpan<byte> BytesOf(int index) => _bytes.WrittenSpan[this[index].Bytes];
+
+    public ReadOnlySpan<int> SlotsOf(int index) => CollectionsMarshal.AsSpan(_slots)[this[index].Slots];
+
+    public void AddString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (ImportMarks.IsKey(key))
+            return;
+        var bytes = (long)key.Length + value.Length;
+        var (start, isPair) = (Reserve(bytes, 3), bytes <= PairBytesMax);
+        if (!isPair)
+            _bytes.Write(SetHeader);
+        RequestWriter.WriteArgument(_bytes, key);
+        RequestWriter.WriteArgument(_bytes, value);
+        _slots.Add(KeySlot.Of(key));
+        _entries.Add(new Entry(database, start.._bytes.WrittenCount, (_slots.Count - 1).._slots.Count, isPair));
+    }
+
+    public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
+
+    /// <summary>Leaves out the marks of a source that is itself a target.</summary>
+    public void Add(int database, in Arguments command)
+    {
+        _keys.Clear();
+        if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
+            throw new BackupException(Failure.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
+        if (_keys.Count == 1 || !TrySplit(database, row.Name, command))
+            AddWhole(database, command);
+    }
+
+    public void AddRemoval(int database, ReadOnlySpan<byte> key) => AddPart(database, BeginPart("UNLINK"u8, key));
+
+    /// <summary>A copy of a command.</summary>
+    public Arguments Parse(int index)
+    {
+        byte[] bytes = [.. this[index].IsPair ? SetHeader : [], .. BytesOf(index)];
+        var parsed = new RequestBatch();
+        new RequestParser { BulkLengthMax = int.MaxValue }.Parse(bytes, 0, bytes.Length, parsed, out _);
+        return parsed[0];
+    }
+
+    /// <summary>Names a command and its first key, but no value.</summary>
+    public string Describe(int index)
+    {
+        var command = Parse(index);
+        _keys.Clear();
+        TryFindKeys(CommandTable.Default.FindForCall(command)!, command);
+        return $"{Show(command[0]).ToUpperInvariant()} of the key \"{Show(command[_keys[0].Position])}\" in database {this[index].Database}";
+    }
+
+    public void Clear()
+    {
+        _entries.Clear();
+        _slots.Clear();
+        _part.Clear();
+        if (_bytes.Capacity > 8 * FullBytes)
+            _bytes = new();
+        _bytes.ResetWrittenCount();
+    }
+
+    private static string Show(ReadOnlySpan<byte> bytes) =>
+        string.Concat(bytes[..Math.Min(bytes.Length, ShownKeyBytesMax)].ToArray().Select(one => one is >= 32 and < 127 ? $"{(char)one}" : $"\\x{one:x2}"));
+
+    private bool TryFindKeys(CommandRow row, in Arguments command)
+    {
+        if (row.OnlyKeyAt == 0)
+            return KeyExtraction.TryFind(row, command, _keys) && _keys.Count > 0;
+        _keys.Add((row.OnlyKeyAt, row.Keys[0]));
+        return true;
+    }
+
+    /// <summary>A master propagates a command only if it took effect, so its conditions are known to hold.</summary>
+    private bool TrySplit(int database, string name, in Arguments command)
+    {
+        switch (name)
+        {
+            case "del" or "unlink":
+                for (var i = 1; i < command.Count; i++)
+                    AddRemoval(database, command[i]);
+                return true;
+            case "mset" or "msetnx" or "msetex" when _keys[^1].Position + 1 < command.Count:
+                foreach (var (position, _) in _keys)
+                {
+                    BeginPart("SET"u8, command[position]).Add(command[position + 1]);
+                    for (var i = _keys[^1].Position + 2; i < command.Count; i++)
+                    {
+                        if (!Ascii.EqualsIgnoreCase(command[i], "NX"u8) && !Ascii.EqualsIgnoreCase(command[i], "XX"u8))
+                            _part.Add(command[i]);
+                    }
+
+                    AddPart(database, _part);
+                }
+
+                return true;
+            case "smove" when KeySlot.Of(command[1]) != KeySlot.Of(command[2]):
+                BeginPart("SREM"u8, command[1]).Add(command[3]);
+                AddPart(database, _part);
+                BeginPart("SADD"u8, command[2]).Add(command[3]);
+                AddPart(database, _part);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private RequestBuilder BeginPart(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key)
+    {
+        _part.Clear();
+        _part.Add(name);
+        _part.Add(key);
+        return _part;
+    }
+
+    private void AddPart(int database, RequestBuilder part)
+    {
+        var command = part.Build();
+        if (ImportMarks.IsKey(command[1]))
+            return;
+        _slots.Add(KeySlot.Of(command[1]));
+        Encode(database, command, _slots.Count - 1);
+    }
+
+    private void AddWhole(int database, in Arguments command)
+    {
+        if (ImportMarks.IsKey(command[_keys[0].Position]))
+            return;
+        var firstSlot = _slots.Count;
+        foreach (var (position, _) in _keys)
+        {
+            var slot = KeySlot.Of(command[position]);
+            if (_slots.Count == firstSlot || _slots[^1] != slot)
+                _slots.Add(slot);
+        }
+
+        Encode(database, command, firstSlot);
+    }
+
+    private void Encode(int database, in Arguments command, int firstSlot)
+    {
+        var start = Reserve(command.TotalLength, command.Count);
+        RequestWriter.Write(_bytes, command);
+        _entries.Add(new Entry(database, start.._bytes.WrittenCount, firstSlot.._slots.Count, IsPair: false));
+    }
+
+    /// <summary>Grows the buffer once, instead of doubling it for the line end behind a huge value. Returns where the command begins.</summary>
+    private int Reserve(long argumentBytes, int argumentCount)
+    {
+        var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);
+        if (_bytes.WrittenCount + bytes > Array.MaxLength)
+            throw new BackupException(Failure.Other, "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
+        _bytes.GetSpan((int)bytes);
+        return _bytes.WrittenCount;
+    }
+
+    /// <summary>One command. A pair is only the key and value of a string, to be sent within an MSET.</summary>
+    public record struct Entry(int Database, Range Bytes, Range Slots, bool IsPair)
+    {
+        public bool IsApplied { get; set; }
+    }
+}

@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>
+/// Replaces a command whose keys lie on several shards. Its sources are copied to temporary keys in the destination's slot, where the command itself runs on them. Those keys exist only within one
+/// transaction. A move between lists needs just one element.
+/// </summary>
+internal sealed class CrossShardCommand
+{
+    private readonly TargetMasters _masters;
+    private readonly int _database;
+    private readonly string _name;
+    private readonly byte[][] _words;
+    private readonly int _destinationSlot;
+
+    /// <summary>The positions of the keys outside the destination's slot.</summary>
+    private readonly List<int> _sources;
+
+    public CrossShardCommand(TargetMasters masters, CommandBatch batch, int index)
+    {
+        var command = batch.Parse(index);
+        var row = CommandTable.Default.FindForCall(command)!;
+        (_masters, _database, _name) = (masters, batch[index].Database, row.Name);
+        _words = [.. Enumerable.Range(0, command.Count).Select(i => command[i].ToArray())];
+        var keys = new List<(int Position, KeySpec Spec)>();
+        KeyExtraction.TryFind(row, command, keys);
+        int[] destinations = MovesElement || Renames ? [2] : [.. keys.Where(key => !key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal)).Select(key => key.Position)];
+        if (destinations is not [var destination])
+        {
+            throw new BackupException(
+                Failure.Other,
+                $"{batch.Describe(index)} cannot be applied, because its keys lie on several shards. Use a target without shards, or start from a snapshot that was taken after this command.");
+        }
+
+        _destinationSlot = KeySlot.Of(_words[destination]);
+        _sources = [.. keys.Select(key => key.Position).Where(position => KeySlot.Of(_words[position]) != _destinationSlot)];
+    }
+
+    private bool MovesElement => _name is "lmove" or "blmove" or "rpoplpush" or "brpoplpush";
+
+    private bool Renames => _name is "rename" or "renamenx";
+
+    private bool NamesEnds => _name is "lmove" or "blmove";
+
+    private bool PopsLeft => NamesEnds && Ascii.EqualsIgnoreCase(_words[3], "LEFT"u8);
+
+    private bool PushesLeft => !NamesEnds || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
+
+    /// <summary>All earlier writes to its keys must have been applied.</summary>
+    public void SendReads()
+    {
+        foreach (var key in _sources.Select(position => _words[position]))
+        {
+            var requests = new OutputBuffer();
+            var read = MovesElement ? new OwnedArguments(Word("LINDEX"), key, Word(PopsLeft ? 0 : -1)) : new OwnedArguments(Word("DUMP"), key);
+            RequestWriter.Write(requests, "SELECT", _database.ToString(CultureInfo.InvariantCulture));
+            RequestWriter.Write(requests, read.View);
+            RequestWriter.Write(requests, new OwnedArguments(Word("PEXPIRETIME"), key).View);
+            RequestWriter.Write(requests, "SELECT", "0");
+            _masters.OwnerOf(KeySlot.Of(key)).Connection.Send(requests);
+        }
+    }
+
+    /// <summary>Reads the replies to <see cref="SendReads"/>, and adds commands of one slot each.</summary>
+    public async Task ReplaceAsync(CommandBatch replacement, Action<TargetShard, string> onError, CancellationToken stop)
+    {
+        if (MovesElement)
+        {
+            if (await ReadAsync(_words[1], onError, stop) is not ({ } element, _))
+                return;
+            replacement.Add(_database, Word(PopsLeft ? "LPOP" : "RPOP"), _words[1]);
+            replacement.Add(_database, Word(PushesLeft ? "LPUSH" : "RPUSH"), _words[2], element);
+            return;
+        }
+
+        byte[][] local = [.. _words];
+        foreach (var position in _sources)
+        {
+            local[position] = Word(string.Create(CultureInfo.InvariantCulture, $"akkakv:temporary:{{{SlotTags.Of(_destinationSlot)}}}:{position}"));
+            if (await ReadAsync(_words[position], onError, stop) is ({ } payload, var expireAtMs))
+                replacement.Add(_database, Word("RESTORE"), local[position], Word(Math.Max(0, expireAtMs)), payload, Word("ABSTTL"));
+        }
+
+        replacement.Add(_database, local);
+        foreach (var position in _sources)
+            replacement.AddRemoval(_database, local[position]);
+        if (Renames)
+            replacement.AddRemoval(_database, _words[1]);
+    }
+
+    private static byte[] Word(string text) => Encoding.ASCII.GetBytes(text);
+
+    private static byte[] Word(long number) => Word(number.ToString(CultureInfo.InvariantCulture));
+
+    private async Task<(byte[]? Value, long ExpireAtMs)> ReadAsync(byte[] key, Action<TargetShard, string> onError, CancellationToken stop)
+    {
+        var shard = _masters.OwnerOf(KeySlot.Of(key));
+        await shard.ReadAsync("SELECT", stop);
+        var value = await shard.Connection.ReadAsync(stop);
+        if (value.IsError)
+            onError(shard, value.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? value.Text : throw shard.Refusal(MovesElement ? "LINDEX" : "DUMP", value.Text));
+        var expiry = await shard.ReadAsync("PEXPIRETIME", stop);
+        await shard.ReadAsync("SELECT", stop);
+        return (value.IsNull || value.IsError ? null : value.Bytes, expiry.Integer);
+    }
+}

@@ -1,0 +1,111 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>MULTI, some commands, the SET of a mark, and EXEC. The connection watches the mark before, and again afterwards.</summary>
+internal sealed class ShardTransaction
+{
+    private readonly OutputBuffer _requests = new();
+    private readonly ReplyScanner _scanner = new();
+    private int _database;
+
+    public ShardTransaction() => RequestWriter.Write(_requests, "MULTI");
+
+    /// <summary>The number of commands, which is also the index of the next.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>Names the command with an index, for messages.</summary>
+    public Func<int, string> Describe { get; init; } = _ => "a transaction";
+
+    /// <summary>Hears of each command that has failed inside EXEC. Null: such an error is thrown.</summary>
+    public Action<int, string>? OnError { get; init; }
+
+    /// <summary>Called once if the transaction was applied, which may only turn out on a later connection.</summary>
+    public Action? OnApplied { get; init; }
+
+    /// <summary>Returns the buffer into which the caller must write one command.</summary>
+    public OutputBuffer Next(int database)
+    {
+        if (_database != database)
+        {
+            _requests.Write("*2\r\n$6\r\nSELECT\r\n"u8);
+            RequestWriter.WriteArgument(_requests, _database = database);
+            Count++;
+        }
+
+        Count++;
+        return _requests;
+    }
+
+    public ShardTransaction With(int database, params ReadOnlySpan<string> words)
+    {
+        RequestWriter.Write(Next(database), words);
+        return this;
+    }
+
+    public async Task RunAsync(TargetShard shard, Mark mark, string value, bool needsImportMode, CancellationToken stop)
+    {
+        With(0, "SET", mark.Key, value);
+        RequestWriter.Write(_requests, "EXEC");
+        TargetShard.WriteWatch(_requests, mark.Key);
+        shard.Connection.Send(_requests);
+        await shard.ReadAsync("MULTI", stop);
+        await SkipRepliesAsync(shard, onError: null, stop);
+        await ReadExecHeaderAsync(shard, stop);
+        await SkipRepliesAsync(shard, OnError, stop);
+        mark.Settle(value);
+        await shard.ReadWatchAsync(value, needsImportMode, stop);
+    }
+
+    private static async Task ReadExecHeaderAsync(TargetShard shard, CancellationToken stop)
+    {
+        var connection = shard.Connection;
+        int end;
+        while ((end = connection.Input.AsSpan().IndexOf((byte)'\n')) < 0)
+            await connection.ReceiveAsync(stop);
+        if (connection.Input[0] != '*' || connection.Input[1] == '-')
+        {
+            await shard.ReadAsync("a transaction", stop);
+            throw shard.Changed("its mark has changed");
+        }
+
+        connection.Consume(end + 1);
+    }
+
+    /// <summary>Passes over one reply for each command, and builds only the errors.</summary>
+    private async Task SkipRepliesAsync(TargetShard shard, Action<int, string>? onError, CancellationToken stop)
+    {
+        for (var index = 0; index < Count;)
+        {
+            if (SkipUntilError(shard, ref index))
+            {
+                var error = (await shard.Connection.ReadAsync(stop)).Text;
+                if (onError is null)
+                    throw shard.Refusal(Describe(index), error);
+                onError(index++, error);
+            }
+            else if (index < Count)
+            {
+                await shard.Connection.ReceiveAsync(stop);
+            }
+        }
+    }
+
+    private bool SkipUntilError(TargetShard shard, ref int index)
+    {
+        ReadOnlySpan<byte> input = shard.Connection.Input;
+        var (position, isError) = (0, false);
+        for (; index < Count && position < input.Length; index++)
+        {
+            isError = !_scanner.InReply && input[position] == '-';
+            var status = isError ? ParseStatus.NeedMore : _scanner.Scan(input, ref position);
+            if (status == ParseStatus.Error)
+                throw shard.Changed("a reply is not valid RESP");
+            if (status != ParseStatus.Ok)
+                break;
+        }
+
+        shard.Connection.Consume(position);
+        return isError;
+    }
+}

@@ -1,0 +1,119 @@
+using System.Text;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>The connections to the masters of all slots. After any failure all of them are replaced, so there is only one way to recover.</summary>
+internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? patienceMs) : IDisposable
+{
+    private const long RetryDelayMaxMs = 500;
+    private const long FirstWarningMs = 2_000;
+    private const long WarningIntervalMs = 30_000;
+
+    private readonly ClusterFinder _finder = new(loop, access);
+    private readonly int[] _owners = new int[KeySlot.Count];
+
+    /// <summary>Another list after each reconnection; empty while there is no connection.</summary>
+    public IReadOnlyList<TargetShard> Shards { get; private set; } = [];
+
+    public int IndexOfOwner(int slot) => _owners[slot];
+
+    public TargetShard OwnerOf(int slot) => Shards[_owners[slot]];
+
+    public TargetShard OwnerOf(string key) => OwnerOf(KeySlot.Of(Encoding.UTF8.GetBytes(key)));
+
+    /// <summary>Runs a step while connected, and again after each transient failure.</summary>
+    public async Task RetryAsync(Func<Task> step, CancellationToken stop)
+    {
+        long? firstFailureMs = null;
+        var warningAfterMs = FirstWarningMs;
+        for (var delayMs = 5L; ; delayMs = Math.Min(2 * delayMs, RetryDelayMaxMs))
+        {
+            stop.ThrowIfCancellationRequested();
+            try
+            {
+                if (Shards.Count == 0)
+                    await ConnectAsync(stop);
+                await step();
+                return;
+            }
+            catch (Exception e)
+            {
+                Dispose();
+                var failingMs = loop.NowMs - (firstFailureMs ??= loop.NowMs);
+                if (e is not BackupException { IsTransient: true } || failingMs >= patienceMs)
+                    throw;
+                if (failingMs >= warningAfterMs)
+                {
+                    loop.Log.Warning("Waiting for the target: {0}", e.Message);
+                    warningAfterMs = failingMs + WarningIntervalMs;
+                }
+            }
+
+            await loop.DelayAsync(delayMs, stop);
+        }
+    }
+
+    /// <summary>Runs a step at all masters at once, and waits for all even if one fails.</summary>
+    public Task EachAsync(Func<TargetShard, Task> step) => Task.WhenAll(Shards.Select(step));
+
+    /// <summary>Returns the values of all marks by key, and then refreshes the masters' facts.</summary>
+    public async Task<SortedDictionary<string, string>> SurveyAsync(CancellationToken stop)
+    {
+        var marks = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        await EachAsync(async shard =>
+        {
+            foreach (var (key, value) in await shard.FindMarksAsync(stop))
+                marks[key] = value;
+        });
+        await EachAsync(shard => shard.RefreshFactsAsync(stop));
+        return marks;
+    }
+
+    /// <summary>A shard copies users and settings when its first import begins, so one that has no slots yet would miss a later change.</summary>
+    public async Task TellEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
+    {
+        foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
+        {
+            try
+            {
+                using var connection = await TargetShard.ConnectAsync(loop, access, master.Address, stop);
+                var request = new OutputBuffer();
+                RequestWriter.Write(request, command.View);
+                connection.Send(request);
+                await connection.ReadAsync(stop);
+            }
+            catch (BackupException e)
+            {
+                loop.Log.Debug("Skipping shard {0}, which has no slots: {1}", master.Shard, e.Message);
+            }
+        }
+    }
+
+    /// <summary>Closes the connections. The next step opens new ones.</summary>
+    public void Dispose()
+    {
+        foreach (var shard in Shards)
+            shard.Dispose();
+        Shards = [];
+    }
+
+    private async Task ConnectAsync(CancellationToken stop)
+    {
+        var layout = await _finder.FindAsync(stop);
+        if (!layout.HasCheckpoints)
+            throw new BackupException(Failure.Usage, $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
+        var shards = new List<TargetShard>();
+        Shards = shards;
+        await Task.WhenAll(layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
+        if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
+            throw new BackupException(Failure.Unreachable, "Not every slot of the target has exactly one master.");
+        for (var index = 0; index < shards.Count; index++)
+        {
+            foreach (var range in shards[index].Slots.Ranges)
+                _owners.AsSpan(range.First, range.Count).Fill(index);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Globalization;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>
+/// The connection to one of the target's masters. It poses as a router's, so a transaction may span slots and settings reach the replicas. Between calls it is in database 0 and owes no reply;
+/// after an exception it is useless.
+/// </summary>
+internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, MasterFacts facts) : IDisposable
+{
+    public string Name => name;
+
+    public ServerConnection Connection => connection;
+
+    public SlotSet Slots => slots;
+
+    public string ReplicationId => replicationId;
+
+    public MasterFacts Facts { get; private set; } = facts;
+
+    public static async Task<ServerConnection> ConnectAsync(ToolLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    {
+        var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
+        try
+        {
+            var id = (loop.Machine.Random.NextUInt64() >> 12) | (1UL << 52);
+            await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    public static async Task<TargetShard> OpenAsync(ToolLoop loop, ServerAccess access, ShardMaster master, CancellationToken stop)
+    {
+        var connection = await ConnectAsync(loop, access, master.Address, stop);
+        try
+        {
+            await connection.RequireAsync(["CLIENT", "CAPA", "replay"], stop);
+            var (replicationId, slots) = await ReadRoleAsync(connection, stop);
+            return new TargetShard(master.Shard, connection, slots, replicationId, await MasterFacts.ReadAsync(connection, stop));
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    public async Task RefreshFactsAsync(CancellationToken stop) => Facts = await MasterFacts.ReadAsync(connection, stop);
+
+    /// <summary>Throws a transient exception unless the node is still the master of the same slots.</summary>
+    public async Task CheckRoleAsync(CancellationToken stop)
+    {
+        var now = await ReadRoleAsync(connection, stop);
+        if (now.ReplicationId != replicationId || !now.Slots.Equals(slots))
+            throw Changed("its slots or its role have changed");
+    }
+
+    /// <summary>The marks of all runs. In a large database it is cheaper to ask for every possible name than to search.</summary>
+    public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
+    {
+        var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
+            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarks.IsKey(key.Bytes)).Select(key => key.Text)
+            : Enumerable.Range(0, KeySlot.Count).Where(slots.Has).SelectMany(slot => (string[])[MarkValue.KeyOf("restore", slot), MarkValue.KeyOf("copy", slot)]);
+        var found = new List<(string, string)>();
+        foreach (var some in keys.Chunk(8192))
+        {
+            var values = await connection.RequireAsync(["MGET", .. some], stop);
+            found.AddRange(some.Zip(values.Items).Where(pair => !pair.Second.IsNull).Select(pair => (pair.First, pair.Second.Text)));
+        }
+
+        await CheckRoleAsync(stop);
+        return found;
+    }
+
+    /// <summary>Makes the next transaction depend on a mark. Must be followed by <see cref="ReadWatchAsync"/>.</summary>
+    public static void WriteWatch(OutputBuffer requests, string key)
+    {
+        RequestWriter.Write(requests, "WATCH", key);
+        RequestWriter.Write(requests, "MGET", key);
+        RequestWriter.Write(requests, "CLIENT", "IMPORT-SOURCE", "ON");
+    }
+
+    /// <summary>Throws a transient exception if the mark has another value, or if import-mode is needed and off.</summary>
+    public async Task ReadWatchAsync(string? expected, bool needsImportMode, CancellationToken stop)
+    {
+        await ReadAsync("WATCH", stop);
+        var value = (await ReadAsync("MGET", stop))[0];
+        if ((value.IsNull ? null : value.Text) != expected)
+            throw Changed("its mark has changed");
+        if (await connection.ReadAsync(stop) is { IsError: true, Text: var error } && needsImportMode)
+            throw error.StartsWith("ERR", StringComparison.Ordinal) ? Changed("import-mode is off") : connection.Refusal("CLIENT IMPORT-SOURCE", error);
+    }
+
+    public async Task WatchAsync(string key, string? expected, bool needsImportMode, CancellationToken stop)
+    {
+        var requests = new OutputBuffer();
+        RequestWriter.Write(requests, "UNWATCH");
+        WriteWatch(requests, key);
+        connection.Send(requests);
+        await ReadAsync("UNWATCH", stop);
+        await ReadWatchAsync(expected, needsImportMode, stop);
+    }
+
+    /// <summary>Returns the next reply, or throws its error.</summary>
+    public async Task<RespValue> ReadAsync(string command, CancellationToken stop)
+    {
+        var reply = await connection.ReadAsync(stop);
+        return reply.IsError ? throw Refusal(command, reply.Text) : reply;
+    }
+
+    public BackupException Refusal(string command, string error)
+    {
+        error = error.Replace("EXECABORT Transaction discarded because of: ", "", StringComparison.Ordinal);
+        if (!error.StartsWith("OOM", StringComparison.Ordinal))
+            return connection.Refusal(command, error);
+        return connection.Refusal(command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
+    }
+
+    public BackupException Changed(string what) => new(Failure.Unreachable, $"{connection.Address}: {what}");
+
+    public void Dispose() => connection.Dispose();
+
+    private static async Task<(string ReplicationId, SlotSet Slots)> ReadRoleAsync(ServerConnection connection, CancellationToken stop)
+    {
+        var reply = await connection.RequireAsync(["CHECKPOINT", "MARK", "0"], stop);
+        return reply.Items is [var id, _, var text, ..] && SlotSet.TryParse(text.Text, out var slots)
+            ? (id.Text, slots)
+            : throw new BackupException(Failure.Other, $"{connection.Address} has not told its slots. Use the same release of akkakv as the target does.");
+    }
+}

@@ -1,0 +1,16 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>The keys by which a restore or copy marks its target. Each of its transactions sets one.</summary>
+public static class ImportMarks
+{
+    /// <summary>Whether a key is such a mark.</summary>
+    public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || key.StartsWith("akkakv:restore-incomplete:{"u8);
+
+    /// <summary>A full target must still be cleared or promoted. So maxmemory refuses only the tool's commands that add other data, when they are queued.</summary>
+    internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>
+        session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
+}
