@@ -75,6 +75,9 @@ public interface IReplicationControl
     /// </summary>
     void Diverged();
 
+    /// <summary>Whether a backup or copy has read the stream since the start. It may come back for what it has missed.</summary>
+    bool WasObserved => false;
+
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
     bool IsFailingOver { get; }
 

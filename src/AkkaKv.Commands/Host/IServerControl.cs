@@ -64,6 +64,11 @@ public interface IServerControl
     /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null.</summary>
     string? KeepFilesAside() => null;
 
+    /// <summary>FLUSHALL or FLUSHDB is about to remove keys: the last snapshot is to stay under another name.</summary>
+    void KeepSnapshotBeforeFlush()
+    {
+    }
+
     /// <summary>FLUSHALL has removed all data: what is on the disk is not to come back.</summary>
     void DataSetFlushed()
     {

@@ -36,8 +36,8 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
             return;
         }
 
-        var changes = engine.Propagation.Changes;
-        var hold = holdMs == 0 ? 0 : gate.Checkpoints.Begin(() => engine.Propagation.Changes != changes);
+        var marked = (engine.Propagation.Changes, replication.Offset);
+        var hold = holdMs == 0 ? 0 : gate.Checkpoints.Begin(() => (engine.Propagation.Changes, replication.Offset) != marked);
         var mark = _marks[session.Id] = new OpenMark(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
         EndWhenDue(mark);
         if (session.Host is ClientConnection { NextReply: ReplyWait.ByBatch } connection)

@@ -40,7 +40,7 @@ internal sealed class DataNodeCore : IDisposable
         _parts.Settings.Start();
 
         // In a cluster it is not known yet which keys belong to an import.
-        _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null);
+        _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.ImportMode);
         _parts.Role.ShowLoading();
         _parts.Settings.StartCron();
     }

@@ -51,6 +51,9 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
 
     private bool MustWait(PrepareStop request)
     {
+        // Replies that only a backup holds would be lost with their connections.
+        aof.Commits.EndCheckpoints();
+
         // The successor has yet to hear that it is one, or to answer the last clients.
         if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
             return true;

@@ -30,6 +30,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
 {
     private readonly IClock _clock = context.Machine.Clock;
     private readonly TrafficCounters _traffic = context.Traffic;
+    private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, context.Log);
     private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
 
     /// <inheritdoc/>
@@ -76,6 +77,9 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
 
     /// <inheritdoc/>
     public string? Reload(ReloadOptions options) => persistence.Reload(options);
+
+    /// <inheritdoc/>
+    public void KeepSnapshotBeforeFlush() => _beforeFlush.Keep(persistence.File.FilePath);
 
     /// <inheritdoc/>
     public void DataSetFlushed() => persistence.DataSetFlushed();

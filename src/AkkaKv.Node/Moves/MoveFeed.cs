@@ -115,7 +115,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
             isMoving.AsSpan(first, last - first + 1).Fill(true);
-        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], host.NowMs, host.Machine.Clock, host.Machine.Workers)
+
+        // In import-mode the server that is being copied may still extend the life of a key that has expired here.
+        var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
+        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
             GathersStrings = gathersStrings,
             CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses,

@@ -71,6 +71,9 @@ internal sealed class AttachedReplicas
     /// <summary>Those of observers. They have snapshots of their own, so that a slow one holds up no replica.</summary>
     public FullSyncs ObserverSyncs { get; }
 
+    /// <summary>Whether an observer has ever attached.</summary>
+    public bool WasObserved { get; private set; }
+
     /// <summary>How many observers are attached.</summary>
     public int ObserverCount => _replicas.Count - Roster.Count;
 
@@ -138,6 +141,7 @@ internal sealed class AttachedReplicas
         var actor = _context.Actors.StartReplica(ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
         _replicas.Add(session.Id, replica);
+        WasObserved |= handshake.IsObserver;
         if (!handshake.IsObserver)
         {
             _quorum?.Attached(session.Id, handshake);
@@ -208,7 +212,9 @@ internal sealed class AttachedReplicas
         Roster.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
             _context.Engine.Events.ReplicaAttached();
-        if (state == ReplicaState.Online)
+        if (state == ReplicaState.Online && feed.Session.Handshake.IsObserver)
+            _context.Log.Info("A backup or copy at {0} reads the replication stream", feed.Connection.PeerName);
+        else if (state == ReplicaState.Online)
             _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
     }
 

@@ -94,6 +94,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool IsFailingOver => _failover.IsUnderWay;
 
     /// <inheritdoc/>
+    public bool WasObserved => _replicas.WasObserved;
+
+    /// <inheritdoc/>
     public long Offset => _history.Offset;
 
     /// <inheritdoc/>

@@ -24,6 +24,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     [
         ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking", "clusterscan", "trimslots"]),
         ("servers send them to each other", ["replconf", "client|routed"]),
+        ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes"]),
         ("they write files, and the reply depends on a save that is still running", ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
         ("there are no modules", ["module|load", "module|loadex", "module|unload"]),
         ("its lines have times and addresses", ["monitor"]),

@@ -24,6 +24,7 @@ internal static class DataSetCommands
         }
 
         Database database = context.Database;
+        FlushNotice.Give(context, $"FLUSHDB of database {database.Index}", database.Count);
         context.Engine.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
         context.Engine.LazyFree.Free(database.ClearDetached(), inBackground);
@@ -39,6 +40,7 @@ internal static class DataSetCommands
             return;
         }
 
+        FlushNotice.Give(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
             context.Engine.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);

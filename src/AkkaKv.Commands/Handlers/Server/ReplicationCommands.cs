@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Commands.Host;
@@ -99,8 +100,15 @@ internal static class ReplicationCommands
         return cluster.View is { Map: { } map } view
             && view.Shards.FirstOrDefault(shard => shard.Name != cluster.ShardName && shard.Master.Port == port && shard.Master.Host == host && map.RangesOf(shard.Name).Count > 0) is { } other
             ? $"ERR {host}:{port} is the master of {other.Name}, and this node belongs to {cluster.ShardName}"
-            : null;
+            : WhyNotOfOutsider(context, cluster, host, port);
     }
+
+    /// <summary>The sentinels would replace a master that follows an outside server, and what it had copied would be lost. They may know a node that this one does not.</summary>
+    private static string? WhyNotOfOutsider(CommandContext context, ClusterState cluster, string host, int port) =>
+        context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
+        || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
+            ? null
+            : $"ERR This node is the master of {cluster.ShardName} and cannot follow a server outside of its cluster. To bring in that server's data, use 'akkakv copy'";
 
     public static void Synchronize(CommandContext context) => context.Engine.Replication.BeginSync(context.Session, context.Args);
 

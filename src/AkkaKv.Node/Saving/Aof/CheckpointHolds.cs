@@ -19,7 +19,8 @@ internal sealed class CheckpointHolds
     /// <summary>Returns false if it had ended already.</summary>
     public bool End(long number) => _active.RemoveAll(hold => hold.Number == number) > 0;
 
-    public void EndAll() => _active.Clear();
+    /// <summary>Returns false if there was none.</summary>
+    public bool EndAll() => _active.RemoveAll(static _ => true) > 0;
 
     /// <summary>Whether this hold or an older one lasts.</summary>
     public bool LastsUpTo(long number) => _active.Count > 0 && _active[0].Number <= number;

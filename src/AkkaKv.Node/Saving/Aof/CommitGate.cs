@@ -76,12 +76,19 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>Takes output that a replaced master wrote before a majority had what it is about. Nothing can confirm it any more, so it fails as soon as its turn comes.</summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new Held(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>Looks once more whether anybody has to wait. A failover or a stop does not wait for a checkpoint.</summary>
+    /// <summary>Looks once more whether anybody has to wait. A failover does not wait for a checkpoint.</summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
         Look();
         return !IsEmpty;
+    }
+
+    /// <summary>Ends all <see cref="Checkpoints"/>, and sends the replies that have waited only for them.</summary>
+    public void EndCheckpoints()
+    {
+        if (Checkpoints.EndAll())
+            Look();
     }
 
     /// <summary>The file or other data nodes have made progress, the file has failed, or time has passed.</summary>

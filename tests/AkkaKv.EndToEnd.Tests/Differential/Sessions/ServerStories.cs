@@ -13,7 +13,7 @@ internal sealed class ServerStories(ArgumentPool pool, SessionOptions options)
         "ACL CAT", "ACL GENPASS", "ACL LOG", "ACL LIST", "MEMORY DOCTOR", "MEMORY STATS", "MEMORY MALLOC-STATS", "MEMORY USAGE {a}n0", "MEMORY USAGE {b}n0",
         "SLOWLOG GET", "SLOWLOG LEN", "LATENCY DOCTOR", "LATENCY HISTOGRAM get", "FUNCTION STATS", "FUNCTION DUMP", "FUNCTION LIST", "CLIENT LIST",
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
-        .. CommandTable.Default.RowsAndSubcommands.Where(row => row is { Name: "help", Parent.Name: not ("cluster" or "commandlog" or "hotkeys") }).Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
+        .. CommandTable.Default.RowsAndSubcommands.Where(row => row is { Name: "help", Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "hotkeys") }).Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
     private static readonly string[] Orders =
@@ -29,7 +29,7 @@ internal sealed class ServerStories(ArgumentPool pool, SessionOptions options)
     private static readonly string[] RefusedWithShards = ["REPLICAOF NO ONE", "SLAVEOF NO ONE", "FAILOVER ABORT", "SHUTDOWN ABORT", "PSYNC ? -1", "SYNC"];
 
     private static readonly CommandRow[] RowsWithArguments =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2) && !row.FullName.StartsWith("cluster", StringComparison.Ordinal))];
+        [.. CommandTable.Default.RowsAndSubcommands.Where(row => Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2) && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {

@@ -1,0 +1,43 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied while clients wait.</summary>
+internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
+{
+    private const string Prefix = "before-flush-";
+
+    /// <summary>For this long a file of less than half the size does not replace the kept one: a second flush must not destroy what the first has kept.</summary>
+    private const long ProtectedMs = 24 * 60 * 60 * 1000;
+
+    private long _keptAtMs = machine.Clock.MonotonicMs;
+
+    /// <summary>A failure is logged, and the flush goes on.</summary>
+    public void Keep(string rdbPath)
+    {
+        var disk = machine.Disk;
+        var path = Path.Combine(Path.GetDirectoryName(rdbPath)!, Prefix + Path.GetFileName(rdbPath));
+        var temporary = path + ".new";
+        try
+        {
+            if (!disk.FileExists(rdbPath))
+                return;
+            var source = disk.ResolveLinks(rdbPath);
+            if (2 * disk.GetStatus(source)?.Length < disk.GetStatus(path)?.Length && machine.Clock.MonotonicMs - _keptAtMs < ProtectedMs)
+                return;
+            disk.Delete(temporary);
+            if (!disk.TryLink(source, temporary))
+                throw new IOException("the file system has refused a hard link");
+            disk.Move(temporary, path, overwrite: true);
+
+            // A rename does nothing if both names are links to one file.
+            disk.Delete(temporary);
+            _keptAtMs = machine.Clock.MonotonicMs;
+            log.Info("The last snapshot from before the flush is kept as {0}. Delete it when it is no longer needed.", path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Warning("The last snapshot from before the flush cannot be kept as {0}: {1}", path, e.Message);
+        }
+    }
+}

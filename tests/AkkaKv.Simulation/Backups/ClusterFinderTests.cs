@@ -1,0 +1,88 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(output)
+{
+    private ClusterLayout? _found;
+    private string _failure = "";
+    private long _tookMs;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Every_node_sentinel_and_router_leads_to_the_masters(bool hasShards)
+    {
+        Start(Options(hasShards) with { HasPassword = true });
+        foreach (var host in World.Hosts.Where(host => host.Process is not null))
+        {
+            var layout = Run((loop, stop) => new ClusterFinder(loop, AccessTo(host)).FindAsync(stop));
+
+            Assert.Equal((true, hasShards, Info(Node(1), "replication", "cluster_id")), (layout.HasCheckpoints, layout.IsSharded, layout.ClusterId));
+            Assert.All(layout.Masters, master => Assert.Equal(AccessTo(MasterOf(master.Shard)).Address, master.Address));
+            Assert.Equal(SlotSet.All.Count, layout.Masters.Sum(master => master.Slots.Count));
+            var wrong = new ServerAccess { Address = AccessTo(host).Address, Password = "wrong" };
+            Assert.Equal(Failure.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => new ClusterFinder(loop, wrong).FindAsync(stop))).Failure);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_successor_of_a_frozen_master_is_found_without_waiting_for_that_master(bool hasShards)
+    {
+        Start(Options(hasShards));
+        var shard = hasShards ? "shard1" : Topology.SingleMasterName;
+        var first = MasterOf(shard);
+        KeepFinding(first);
+
+        Pause(first);
+        Await("a failover", () => MasterOf(shard) != first);
+
+        Await("the successor", () => _found!.Masters[0].Address.Host == MasterOf(shard).Address && _tookMs < 100, timeoutMs: 1_500);
+        Assert.Equal(shard, _found!.Masters[0].Shard);
+    }
+
+    [Fact]
+    public void Another_cluster_at_the_same_address_is_not_taken_for_ours()
+    {
+        Start(SingleServer);
+        KeepFinding(Node(1));
+        var id = _found!.ClusterId;
+
+        Stop([.. World.Hosts]);
+        foreach (var host in World.Hosts)
+            host.Disk.Mount().DeleteDirectory($"/data/{host.Name}", recursive: true);
+        Restart([.. World.Hosts]);
+        AwaitClusterId();
+        World.Run(2_000);
+
+        Assert.Contains("not known to belong to this cluster", _failure);
+        Assert.Equal(id, _found.ClusterId);
+    }
+
+    private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
+
+    private void KeepFinding(Host entry)
+    {
+        Tool.Start(async (loop, stop) =>
+        {
+            for (var finder = new ClusterFinder(loop, AccessTo(entry)); !stop.IsCancellationRequested; await loop.DelayAsync(200, stop))
+            {
+                try
+                {
+                    var beganMs = loop.NowMs;
+                    (_found, _tookMs, _failure) = (await finder.FindAsync(stop), loop.NowMs - beganMs, "");
+                }
+                catch (BackupException e) when (e.IsTransient)
+                {
+                    _failure = e.Message;
+                }
+            }
+        });
+        Await("a layout", () => _found is not null);
+    }
+}
