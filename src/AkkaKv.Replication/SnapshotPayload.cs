@@ -4,7 +4,7 @@ namespace AkkaKv.Replication;
 /// Finds the end of an RDB in the bytes of a link: after a given length, or at a forty-character mark. Bytes that may be the
 /// beginning of the mark are held back until it is clear that they are not.
 /// </summary>
-internal sealed class SnapshotPayload
+public sealed class SnapshotPayload
 {
     /// <summary>Characters of an end mark.</summary>
     public const int MarkLength = 40;

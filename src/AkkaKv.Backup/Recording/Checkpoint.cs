@@ -1,0 +1,38 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>A master's committed offset, and the slots that it owned there.</summary>
+internal sealed class Checkpoint(HostPort master, string replicationId, long offset, SlotSet slots, Round round)
+{
+    public HostPort Master => master;
+
+    public string ReplicationId => replicationId;
+
+    public long Offset => offset;
+
+    public SlotSet Slots => slots;
+
+    /// <inheritdoc cref="Round.TimeMs"/>
+    public long TimeMs { get; } = round.TimeMs;
+
+    /// <inheritdoc cref="Round.StartedAt"/>
+    public long AskedAt { get; } = round.StartedAt;
+
+    /// <summary>The master's clock minus ours.</summary>
+    public long ClockSkewMs { get; init; }
+
+    /// <summary>Whether the master knows CHECKPOINT.</summary>
+    public bool CanHold { get; init; }
+
+    /// <summary>Whether the master held its replies until all masters had marked their offsets.</summary>
+    public bool WasHeld { get; init; }
+
+    /// <summary>Whether a slot is moving key by key to or from this master, so that no shard has all of it.</summary>
+    public bool HasSplitSlot { get; init; }
+
+    public IReadOnlyList<string> Users { get; set; } = [];
+
+    /// <summary>The chains that were appended up to this offset in this history.</summary>
+    public List<ChainLog> ReachedBy { get; } = [];
+}

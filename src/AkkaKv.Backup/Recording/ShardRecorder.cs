@@ -1,0 +1,150 @@
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Takes one shard's checkpoints, and passes them to its chain and to the chain that is about to replace it.</summary>
+internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, string name, CancellationToken stop) : IDisposable
+{
+    private const long RetryMs = 200;
+    private const long ReplacementLagMaxMs = 500;
+
+    private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    private readonly string _topic = $"Master of {name}";
+    private IReadOnlyList<string> _users = [];
+    private MasterProbe? _probe;
+    private ChainFeed? _replacement;
+    private long _retryAt = long.MinValue;
+    private bool _isBusy;
+
+    public string Name => name;
+
+    public ChainFeed Feed { get; private set; } = new(run, name, stop);
+
+    /// <summary>The last checkpoint; null after a failure.</summary>
+    public Checkpoint? Last { get; private set; }
+
+    /// <summary>How long the last successful checkpoint took.</summary>
+    public long LatencyMs { get; private set; }
+
+    /// <summary>Whether it can take part in a round.</summary>
+    public bool IsAvailable => _probe is not null && !_isBusy;
+
+    public bool IsRebasing => _replacement is not null;
+
+    /// <summary>Connects in the background, unless it is connected to this master.</summary>
+    public void Follow(HostPort master)
+    {
+        if (_probe is not null && _probe.Address != master)
+            Disconnect();
+        if (_probe is null && !_isBusy && run.Loop.NowMs >= _retryAt)
+            run.Watch(ConnectAsync(master, _closed.Token));
+    }
+
+    /// <summary>Sends its request before it first waits. Requires <see cref="IsAvailable"/>.</summary>
+    public async Task TakeCheckpointAsync(Round round, Hold? hold)
+    {
+        _isBusy = true;
+        round.Outstanding++;
+        var checkpoint = await AskAsync(_probe!, round, hold, _closed.Token);
+        if (checkpoint is null)
+            return;
+        (Last, LatencyMs) = (checkpoint, run.Loop.NowMs - round.StartedAt);
+        run.Resolve(_topic);
+        round.Answers.Add((this, checkpoint));
+        FinishRebase();
+        Feed.Commit(checkpoint);
+        _replacement?.Commit(checkpoint);
+    }
+
+    /// <summary>Takes a new base by a second link. Points name the old chain until the new one has caught up.</summary>
+    public void BeginRebase() => _replacement = new ChainFeed(run, name, stop);
+
+    /// <summary>The shard has left the cluster.</summary>
+    public void EndChains()
+    {
+        Feed.EndChain();
+        _replacement?.EndChain();
+    }
+
+    public void Dispose()
+    {
+        _closed.Cancel();
+        _closed.Dispose();
+        Disconnect();
+        Feed.Dispose();
+        _replacement?.Dispose();
+    }
+
+    private async Task<Checkpoint?> AskAsync(MasterProbe probe, Round round, Hold? hold, CancellationToken closed)
+    {
+        try
+        {
+            var checkpoint = await probe.TakeAsync(round, hold, closed);
+            checkpoint.Users = _users = await probe.ReadUsersAsync(_users, round.SeeksPoint && !run.IsContinuous, closed);
+            return checkpoint;
+        }
+        catch (BackupException e) when (run.MayRetry(e))
+        {
+            hold?.End();
+            Fail(e);
+            return null;
+        }
+        finally
+        {
+            _isBusy = false;
+            round.Outstanding--;
+        }
+    }
+
+    private void FinishRebase()
+    {
+        if (_replacement is null)
+            return;
+
+        // If the old chain was lost, its own link is already taking a base.
+        var unused = _replacement;
+        if (Feed.Log is { } former)
+        {
+            if (_replacement is not { IsStreaming: true, Log: { } next } || next.ReachedMs < former.ReachedMs - ReplacementLagMaxMs)
+                return;
+            if (former.End.ReplicationId != next.End.ReplicationId || former.End.Offset < next.BaseOffset)
+                return;
+            run.Writer.MarkReplacement(next.Id, former.Id);
+            (unused, Feed) = (Feed, _replacement);
+        }
+
+        _replacement = null;
+        unused.Dispose();
+        unused.EndChain();
+    }
+
+    private async Task ConnectAsync(HostPort master, CancellationToken closed)
+    {
+        _isBusy = true;
+        try
+        {
+            _probe = new MasterProbe(run, await ServerConnection.OpenAsync(run.Loop, run.Access, master, closed), cluster);
+        }
+        catch (BackupException e) when (run.MayRetry(e))
+        {
+            Fail(e);
+        }
+
+        _isBusy = false;
+    }
+
+    private void Fail(BackupException cause)
+    {
+        run.Report(_topic, cause.Message);
+        Disconnect();
+        _retryAt = run.Loop.NowMs + RetryMs;
+        cluster.IsSuspect = true;
+    }
+
+    private void Disconnect()
+    {
+        _probe?.Dispose();
+        (_probe, Last) = (null, null);
+    }
+}
