@@ -68,10 +68,12 @@ public sealed class CommandContext
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
     /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that server decides what has expired.</summary>
-    internal bool IsReplicated => IsFromMaster || Session.Import is not null;
+    internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
     /// <summary>Whether another server decides what has expired: also for a tool in <c>import-mode</c>, whose commands are otherwise those of any client.</summary>
-    internal bool IgnoresExpiry => IsReplicated || (Session.IsImportSource && Settings.ImportMode);
+    internal bool IgnoresExpiry => IsReplicated || IsFromImportTool;
+
+    private bool IsFromImportTool => Session.IsImportSource && Settings.ImportMode;
 
     /// <summary>Whether the command runs inside EXEC.</summary>
     public bool IsInTransaction { get; internal set; }

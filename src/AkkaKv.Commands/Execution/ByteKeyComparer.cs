@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Compares byte arrays by content, and lets dictionaries be searched by span without making an array first.</summary>
-internal sealed class ByteKeyComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
+public sealed class ByteKeyComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
 {
     public static readonly ByteKeyComparer Instance = new();
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Scripts;
 /// <summary>The first line of a library: <c>#!lua name=mylib</c>.</summary>
 /// <param name="Name">The library's name.</param>
 /// <param name="Length">How many bytes belong to the line, its end not counted.</param>
-internal readonly record struct LibraryHeader(string Name, int Length)
+public readonly record struct LibraryHeader(string Name, int Length)
 {
     /// <summary>Reads the line; returns what is wrong with it, or null.</summary>
     public static string? Read(ReadOnlySpan<byte> code, out LibraryHeader header)

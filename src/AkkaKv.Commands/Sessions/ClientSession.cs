@@ -199,6 +199,9 @@ public sealed class ClientSession
     /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> it repeats another server's commands, and that server decides what has expired.</summary>
     internal bool IsImportSource { get; set; }
 
+    /// <summary>CLIENT CAPA replay: as an import source it sends a replication stream, some of whose effects no client's command can have.</summary>
+    internal bool ReplaysStream { get; set; }
+
     /// <summary>It executes the stream of a Redis 8, which propagates XGROUP CREATE without the limit that it has put on ENTRIESREAD.</summary>
     public bool IsFromRedis8 { get; set; }
 

@@ -137,6 +137,7 @@ internal static class ClientCommands
         for (int i = 2; i < context.Args.Count; i++)
         {
             context.Session.TakesRedirects |= context.IsWord(i, "REDIRECT"u8);
+            context.Session.ReplaysStream |= context.IsWord(i, "REPLAY"u8);
         }
 
         context.Reply.Ok();

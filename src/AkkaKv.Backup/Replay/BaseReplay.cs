@@ -1,0 +1,140 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Writes the keys of one RDB as the commands of a slot move, which overwrite existing keys.</summary>
+internal sealed class BaseReplay : RdbKeyReader
+{
+    /// <summary>A larger value goes in parts, because one RESTORE would stall the target.</summary>
+    private const int WholeValueBytesMax = 256 * 1024;
+    private const int StepsPerSlice = 64;
+
+    private readonly KeyWriter _writer;
+    private readonly OutputBuffer _output = new();
+    private readonly KeyCommands _commands;
+    private readonly CommandBuffer _parsed = new();
+    private readonly Queue<(int Database, Store Store)> _largeValues = [];
+
+    public BaseReplay(ToolLoop loop, KeyWriter writer)
+        : base(loop) => (_writer, _commands) = (writer, new KeyCommands(_output));
+
+    /// <summary>Keys that expire before this Unix time are left out. By default none is, because a log may renew them.</summary>
+    public long DropsExpiredAtMs { get; init; }
+
+    public long ExpiredKeys { get; private set; }
+
+    /// <summary>Returns the state in which a log begins behind this RDB.</summary>
+    public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
+    {
+        var libraries = LibrarySet.Empty;
+        await SlicedInput.ReadAsync(name, pieces, TakeAsync, End, stop);
+        return new StreamState(StreamDatabase, libraries);
+
+        async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
+        {
+            if (Feed(slice.Span) < slice.Length)
+                throw new InvalidDataException("more bytes follow the end of the RDB");
+            progress.DoneBytes += slice.Length;
+            while (_largeValues.TryDequeue(out var large))
+            {
+                using (large.Store)
+                    await WriteInPartsAsync(large.Database, large.Store, stop);
+            }
+
+            if (_writer.Target.IsFull)
+                await _writer.Target.MakeRoomAsync(stop);
+        }
+
+        void End()
+        {
+            Complete();
+            libraries = libraries.With(Libraries);
+        }
+    }
+
+    public override void Dispose()
+    {
+        while (_largeValues.TryDequeue(out var large))
+            large.Store.Dispose();
+        _output.Clear();
+        base.Dispose();
+    }
+
+    protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    {
+        if (Admits(key, facts.ExpireAtMs))
+            _writer.WriteString(DatabaseIndex, key, value, facts.ExpireAtMs);
+    }
+
+    protected override void OnValue(Entry entry)
+    {
+        if (!Admits(entry.Key, entry.ExpireAtMs))
+            return;
+        if (entry.MemoryUsage <= WholeValueBytesMax)
+        {
+            _commands.Write(entry);
+        }
+        else
+        {
+            _commands.Remove(entry.Key);
+            _largeValues.Enqueue((DatabaseIndex, TakeStore()));
+        }
+
+        PassCommands(DatabaseIndex);
+    }
+
+    /// <summary>Whether commands are to be written for the key. A check only counts it.</summary>
+    private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
+    {
+        if (!_writer.Selection.Needs(key))
+            return false;
+        if (expireAtMs != Database.NoExpiry && expireAtMs < DropsExpiredAtMs)
+        {
+            ExpiredKeys++;
+            return false;
+        }
+
+        if (_writer.Target is not CheckingTarget check)
+            return true;
+        check.CountKey(_writer.Databases[DatabaseIndex], key);
+        return false;
+    }
+
+    private async Task WriteInPartsAsync(int database, Store store, CancellationToken stop)
+    {
+        using var snapshot = store.TryBeginSnapshot(inParts: true)!;
+        var commands = _commands;
+        while (!snapshot.IsFinished)
+        {
+            stop.ThrowIfCancellationRequested();
+            snapshot.Continue(
+                StepsPerSlice,
+                ref commands,
+                static (ref KeyCommands it, int _, Entry entry) => it.Write(entry),
+                static (ref KeyCommands it, int _, in SnapshotPart part) => it.Write(part));
+            PassCommands(database);
+            if (_writer.Target.IsFull)
+                await _writer.Target.MakeRoomAsync(stop);
+            await Task.Yield();
+        }
+
+        // This drops the key attributes, which only the target of a slot move takes.
+        _commands.FlushStrings();
+        _output.Restart();
+    }
+
+    private void PassCommands(int database)
+    {
+        foreach (var run in _output)
+        {
+            var batch = _parsed.Parse(run.Span);
+            for (var i = 0; i < batch.Count; i++)
+                _writer.Write(database, StreamCommand.RowOf(batch[i]), batch[i]);
+        }
+
+        _output.Restart();
+    }
+}

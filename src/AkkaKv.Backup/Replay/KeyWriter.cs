@@ -1,0 +1,149 @@
+using System.Buffers.Text;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Passes to a target the part of each write that concerns a selection, with the key names and database numbers that apply there.</summary>
+internal sealed class KeyWriter(ITarget target, KeySelection selection, DatabaseMap databases)
+{
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    private readonly RequestBuilder _request = new();
+    private readonly SortedSet<int> _databasesWithInputs = [];
+
+    public ITarget Target => target;
+
+    public KeySelection Selection => selection;
+
+    public DatabaseMap Databases => databases;
+
+    /// <summary>A write was left out because the selection lacks one of its inputs. The selected keys are wrong from there on.</summary>
+    public bool LacksInput { get; private set; }
+
+    /// <summary>Writes a string that the selection needs.</summary>
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    {
+        if (expireAtMs == Database.NoExpiry)
+        {
+            target.WriteString(Use(database), selection.NameOf(key), value);
+            return;
+        }
+
+        Begin("SET"u8);
+        _request.Add(selection.NameOf(key));
+        _request.Add(value);
+        _request.Add("PXAT"u8);
+        Add(Math.Max(1, expireAtMs));
+        target.Write(Use(database), _request.Build());
+    }
+
+    public void Write(int database, CommandRow row, in Arguments command)
+    {
+        StreamCommand.FindKeys(row, command, _keys);
+        var (needed, changesNeeded) = (0, false);
+        foreach (var (position, spec) in _keys)
+        {
+            if (selection.Needs(command[position]))
+                (needed, changesNeeded) = (needed + 1, changesNeeded || _keys.Count == 1 || StreamCommand.IsWritten(spec));
+        }
+
+        if (!changesNeeded)
+            return;
+        if (StreamCommand.ArgumentsPerKey(row) > 0)
+            target.Write(Use(database), NeededPart(row, command, needed));
+        else if (needed == _keys.Count)
+            WriteWhole(database, row, command);
+        else
+            LacksInput = true;
+    }
+
+    /// <summary>Removes the inputs whose real names lie in some slots.</summary>
+    public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
+    {
+        foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))
+        {
+            Begin("UNLINK"u8);
+            _request.Add(selection.NameOf(input));
+            foreach (var database in _databasesWithInputs)
+                target.Write(database, _request.Build());
+            if (target.IsFull)
+                await target.MakeRoomAsync(stop);
+        }
+    }
+
+    private void WriteWhole(int database, CommandRow row, in Arguments command)
+    {
+        if ((selection.HasGlob || selection.HasInputs) && StreamCommand.ReadsByPattern(row, command))
+            throw new NotSupportedException($"SORT has made {NewerKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
+        var databaseAt = StreamCommand.DatabaseArgument(row, command);
+        var isAsking = row.Name == "restore-asking";
+        if (databaseAt == 0 && !isAsking && !selection.HasInputs)
+        {
+            target.Write(Use(database), command);
+            return;
+        }
+
+        Begin(isAsking ? "RESTORE"u8 : command[0]);
+        _keys.Sort(static (a, b) => a.Position.CompareTo(b.Position));
+        for (int i = 1, key = 0; i < command.Count; i++)
+        {
+            if (key < _keys.Count && _keys[key].Position == i)
+                _request.Add(selection.NameOf(command[_keys[key++].Position]));
+            else if (i == databaseAt)
+                Add(Use(StreamCommand.Number(command[i])));
+            else
+                _request.Add(command[i]);
+        }
+
+        target.Write(Use(database), _request.Build());
+    }
+
+    private Arguments NeededPart(CommandRow row, in Arguments command, int needed)
+    {
+        // MSETNX is propagated only if it has set its keys.
+        Begin(row.Name == "msetnx" ? "MSET"u8 : command[0]);
+        if (row.Name == "msetex")
+            Add(needed);
+        var width = StreamCommand.ArgumentsPerKey(row);
+        var optionsAt = _keys[^1].Position + width;
+        if (optionsAt > command.Count)
+            throw StreamCommand.Unsupported(command);
+        foreach (var (position, _) in _keys)
+        {
+            if (needed < _keys.Count && !selection.Needs(command[position]))
+                continue;
+            _request.Add(selection.NameOf(command[position]));
+            if (width > 1)
+                _request.Add(command[position + 1]);
+        }
+
+        for (var i = optionsAt; i < command.Count; i++)
+            _request.Add(command[i]);
+        return _request.Build();
+    }
+
+    private int Use(int database)
+    {
+        var final = databases[database];
+        if (selection.HasInputs)
+            _databasesWithInputs.Add(final);
+        return final;
+    }
+
+    private void Begin(ReadOnlySpan<byte> name)
+    {
+        _request.Clear();
+        _request.Add(name);
+    }
+
+    private void Add(long number)
+    {
+        Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
+        Utf8Formatter.TryFormat(number, digits, out var length);
+        _request.Add(digits[..length]);
+    }
+}

@@ -1,0 +1,42 @@
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>The parts of logs that lead from a shard's position at one point to a later position, through chains that replace each other.</summary>
+/// <param name="Start">The position at the earlier point.</param>
+/// <param name="Steps">In the stream's order; none is empty.</param>
+internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
+{
+    /// <summary>Returns null if the history does not continue, or the archive no longer has all of it.</summary>
+    public static async Task<LogPath?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
+    {
+        var steps = new List<(string ChainId, long From, long To)>();
+        var (chainId, end) = (to.ChainId, to.Offset);
+        ShardPosition? start;
+        while ((start = from.Shards.FirstOrDefault(shard => shard.ChainId == chainId)) is null)
+        {
+            var chain = await archive.FindChainAsync(chainId, stop);
+            if (await FindFormerAsync(archive, chain, stop) is not { } former || former.End.Offset < chain.BaseOffset)
+                return null;
+            steps.Insert(0, (chainId, chain.BaseOffset, end));
+            (chainId, end) = (former.Id, chain.BaseOffset);
+        }
+
+        // The former chain goes on while a new base is stored, so the start may lie behind that base.
+        steps.Insert(0, (chainId, start.Offset, end));
+        return start.Offset > to.Offset ? null : new LogPath(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
+    }
+
+    /// <summary>The chain that this one replaces; null if there is none, or retention has removed it.</summary>
+    public static async Task<Chain?> FindFormerAsync(IArchiveReader archive, Chain chain, CancellationToken stop)
+    {
+        try
+        {
+            return chain.Replaces is null ? null : await archive.FindChainAsync(chain.Replaces, stop);
+        }
+        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Replays a replication stream from a known state.</summary>
+internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress progress)
+{
+    private readonly CommandBuffer _buffer = new();
+    private bool _isInTransaction;
+    private bool _hasUnexpectedSwap;
+
+    /// <summary>Slots to clear before the next write. Valkey flushes them one by one, and each clearing scans the target.</summary>
+    private SlotSet _trimmed = SlotSet.None;
+
+    public StreamState State { get; private set; } = start;
+
+    /// <summary>Whether the selected keys must be rebuilt from the base. Nothing more is written then.</summary>
+    public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
+
+    public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)
+    {
+        await SlicedInput.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
+        await ClearTrimmedAsync(stop);
+    }
+
+    private void Complete()
+    {
+        if (!IsStuck && (_buffer.IsInsideCommand || _isInTransaction))
+            throw new InvalidDataException("it ends inside a command or a transaction");
+    }
+
+    private async ValueTask TakeAsync(ReadOnlyMemory<byte> slice, CancellationToken stop)
+    {
+        progress.DoneBytes += slice.Length;
+        var batch = _buffer.Parse(slice.Span);
+        for (var i = 0; i < batch.Count && !IsStuck; i++)
+        {
+            var command = batch[i];
+
+            // Redis's SFLUSH is not in our command table.
+            if (Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8))
+            {
+                Trim(StreamCommand.Ranges(command, 1));
+                continue;
+            }
+
+            var row = StreamCommand.RowOf(command);
+            if (StreamCommand.WritesKeys(row))
+            {
+                if (!_trimmed.IsEmpty)
+                    await ClearTrimmedAsync(stop);
+                writer.Write(State.Database, row, command);
+            }
+            else if (row.Name is "flushall" or "flushdb")
+            {
+                await ClearAsync(writer.Selection.Slots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
+            }
+            else
+            {
+                Follow(row, command);
+            }
+
+            if (!_isInTransaction && writer.Target.IsFull)
+                await writer.Target.MakeRoomAsync(stop);
+        }
+    }
+
+    private void Follow(CommandRow row, in Arguments command)
+    {
+        switch ((row.Parent ?? row).Name)
+        {
+            case "select":
+                State = State with { Database = StreamCommand.Number(command[1]) };
+                break;
+            case "multi" or "exec":
+                _isInTransaction = row.Name == "multi";
+                break;
+            case "function":
+                State = State with { Libraries = State.Libraries.After(row.Name, command) };
+                break;
+            case "swapdb":
+                _hasUnexpectedSwap = !writer.Databases.TryPassSwap(StreamCommand.Number(command[1]), StreamCommand.Number(command[2]));
+                break;
+            case "trimslots":
+                Trim(StreamCommand.Ranges(command, 3));
+                break;
+            case "cluster" when row.Name == "flushslot":
+                Trim(new SlotSet([StreamCommand.Range(command[2], command[2])]));
+                break;
+            case "cluster" when row.Name is "setslot" or "syncslots":
+            case "ping" or "replconf" or "publish" or "spublish" or "config" or "acl" or "script":
+                break;
+            default:
+                throw StreamCommand.Unsupported(command);
+        }
+    }
+
+    private void Trim(SlotSet slots) => _trimmed = _trimmed.Union(slots);
+
+    private async Task ClearTrimmedAsync(CancellationToken stop)
+    {
+        if (_trimmed.IsEmpty)
+            return;
+        await writer.RemoveInputsAsync(_trimmed, stop);
+        await ClearAsync(_trimmed.Intersect(writer.Selection.Slots), null, stop);
+        _trimmed = SlotSet.None;
+    }
+
+    private Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => slots.IsEmpty ? Task.CompletedTask : writer.Target.ClearAsync(slots, database, stop);
+}

@@ -1,0 +1,82 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Reads an RDB key by key, expired ones included. Each value is loaded into a scratch store and removed again, so the largest value bounds the memory.</summary>
+internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
+{
+    private readonly RdbReader _reader;
+    private Store _scratch;
+
+    protected RdbKeyReader(ToolLoop loop)
+        : this(new Store(1, loop.Machine.Random.NextUInt64()))
+    {
+    }
+
+    private RdbKeyReader(Store scratch)
+        : base(scratch[0]) => (_scratch, _reader) = (scratch, new RdbReader(this, new RdbLimits(StringLengthMax: Database.MaxLength)));
+
+    /// <summary>The database that the replication stream has selected where the RDB ends.</summary>
+    public int StreamDatabase { get; private set; }
+
+    /// <summary>The source texts of the function libraries.</summary>
+    public List<byte[]> Libraries { get; } = [];
+
+    /// <summary>The database of the current key.</summary>
+    protected int DatabaseIndex { get; private set; }
+
+    /// <inheritdoc cref="RdbReader.Feed"/>
+    public int Feed(ReadOnlySpan<byte> bytes) => _reader.Feed(bytes);
+
+    /// <inheritdoc cref="RdbReader.Complete"/>
+    public void Complete() => _reader.Complete();
+
+    public virtual void Dispose() => _scratch.Dispose();
+
+    void IRdbValueSink.OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts) => OnText(key, value, facts);
+
+    void IRdbSink.OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        if (name.SequenceEqual("repl-stream-db"u8) && DecimalNumber.TryParse(value, out var index))
+            StreamDatabase = (int)Math.Clamp(index, 0, int.MaxValue);
+    }
+
+    void IRdbSink.OnSelectDatabase(int index) => DatabaseIndex = index;
+
+    void IRdbSink.OnFunctionLibrary(ReadOnlySpan<byte> source) => Libraries.Add(source.ToArray());
+
+    void IRdbSink.OnResize(long keyCount, long expiringCount)
+    {
+        // The scratch store holds one key at a time.
+    }
+
+    void IRdbSink.OnModuleSkipped(string module)
+    {
+        // Such data belong to no key.
+    }
+
+    /// <summary>A complete key. The entry is valid during the call.</summary>
+    protected abstract void OnValue(Entry entry);
+
+    /// <summary>A string. Unless this is overridden, it goes through the scratch store to <see cref="OnValue"/>.</summary>
+    protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts) => OnString(key, value, facts);
+
+    /// <summary>Lets <see cref="OnValue"/> keep its entry: returns the store that holds it, which the caller disposes.</summary>
+    protected Store TakeStore()
+    {
+        var taken = _scratch;
+        _scratch = new Store(1, taken.HashSeed);
+        Database = _scratch[0];
+        return taken;
+    }
+
+    protected sealed override void OnLoaded(Entry entry, in RdbKeyFacts facts)
+    {
+        OnValue(entry);
+        Database.Remove(entry.Key);
+        _scratch.ReclaimSome(int.MaxValue);
+    }
+}

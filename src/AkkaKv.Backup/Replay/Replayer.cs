@@ -1,0 +1,143 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Targets;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.</summary>
+internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
+{
+    /// <summary>Where the last calls have left the streams.</summary>
+    private readonly Dictionary<(string ChainId, long Offset), StreamState> _states = [];
+
+    /// <summary>The selections of a check, with the inputs that it has found.</summary>
+    private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
+    private LibrarySet? _sentLibraries;
+
+    /// <summary>Only keys that match this glob are written, and no functions. The target must limit its clearing in the same way.</summary>
+    public byte[]? Match { get; init; }
+
+    /// <summary>Whether libraries stay that the target has and the point has not.</summary>
+    public bool KeepsOtherFunctions { get; init; }
+
+    /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions.</summary>
+    public async Task<LibrarySet> CheckAsync(RestorePoint point, CheckingTarget check, CancellationToken stop)
+    {
+        foreach (var shard in point.Shards)
+            await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
+        return await FindLibrariesAsync(point, stop);
+    }
+
+    /// <summary>The target holds <paramref name="from"/>, or no keys if that is null. Afterwards it holds <paramref name="to"/>, committed.</summary>
+    public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
+    {
+        var stale = SlotSet.All;
+        if (from is not null)
+        {
+            foreach (var shard in to.Shards)
+                stale = stale.Except(await ContinueAsync(from, shard, stop));
+            var held = stale.Intersect(new SlotSet(from.Shards.SelectMany(shard => shard.Slots.Ranges)));
+            if (!held.IsEmpty)
+                await target.ClearAsync(held, null, stop);
+        }
+
+        await FillAsync(to, stale, stop);
+    }
+
+    /// <summary>Writes a point's keys into some empty slots, and commits them with the point's functions.</summary>
+    public async Task FillAsync(RestorePoint point, SlotSet slots, CancellationToken stop)
+    {
+        if (!slots.IsEmpty)
+            _sentLibraries = null;
+        while (true)
+        {
+            foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
+                await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new KeySelection(part.Slots, Match), stop);
+            await SendLibrariesAsync(point, stop);
+            var lost = await target.CommitAsync(stop);
+            if (lost.IsEmpty)
+                break;
+            (slots, _sentLibraries) = (lost, null);
+            loop.Log.Warning("The target may have lost writes. {0} slots are written again", slots.Count);
+            await target.ClearAsync(slots, null, stop);
+        }
+
+        foreach (var passed in _states.Keys.Except(point.Shards.Select(shard => (shard.ChainId, shard.Offset))).ToList())
+            _states.Remove(passed);
+    }
+
+    /// <summary>Follows the log for the slots that were in the same history before, and returns them.</summary>
+    private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
+    {
+        if (await LogPath.FindAsync(archive, from, to, stop) is not { } path)
+            return SlotSet.None;
+        var slots = to.Slots.Intersect(path.Start.Slots);
+        var writer = new KeyWriter(target, new KeySelection(slots, Match), new DatabaseMap([]));
+        var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
+        foreach (var (chainId, start, end) in path.Steps)
+            await log.RunAsync(NameOfLog(chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
+        return Conclude(to, log) ? slots : SlotSet.None;
+    }
+
+    private async Task BuildAsync(ITarget into, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    {
+        var chain = await archive.FindChainAsync(shard.ChainId, stop);
+        var check = into as CheckingTarget;
+        var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
+        if (await TryBuildAsync(into, chain, shard, selection, stop))
+            return;
+        await new InputSearch(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        await into.ClearAsync(selection.Slots, null, stop);
+        progress.DoneBytes = doneBytes;
+        check?.Counts = counts;
+        if (!await TryBuildAsync(into, chain, shard, selection, stop))
+            throw new BackupException(Failure.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
+    }
+
+    private async Task<bool> TryBuildAsync(ITarget into, Chain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    {
+        var writer = new KeyWriter(into, selection, new DatabaseMap(chain.Events.Where(it => it.Offset >= chain.BaseOffset && it.Offset < shard.Offset)));
+        using var snapshot = new BaseReplay(loop, writer);
+        var log = new LogReplay(writer, await snapshot.RunAsync(archive.NameOfBase(chain.Id), archive.ReadBaseAsync(chain.Id, stop), progress, stop), progress);
+        if (shard.Offset > chain.BaseOffset)
+            await log.RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        await writer.RemoveInputsAsync(SlotSet.All, stop);
+        return Conclude(shard, log);
+    }
+
+    /// <summary>Returns whether the log has reached the position.</summary>
+    private bool Conclude(ShardPosition position, LogReplay log)
+    {
+        if (!log.IsStuck)
+            _states[(position.ChainId, position.Offset)] = log.State;
+        return !log.IsStuck;
+    }
+
+    private async ValueTask<StreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
+    {
+        // After a restart only the chain itself tells the selected database and the functions.
+        if (!_states.ContainsKey((position.ChainId, position.Offset)))
+            await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
+        return _states[(position.ChainId, position.Offset)];
+    }
+
+    private async Task<LibrarySet> FindLibrariesAsync(RestorePoint point, CancellationToken stop)
+    {
+        // A shard without slots may have missed an update, so its versions come last.
+        var libraries = LibrarySet.Empty;
+        foreach (var shard in point.Shards.OrderBy(shard => shard.Slots.IsEmpty))
+            libraries = libraries.Union((await FindStateAsync(shard, stop)).Libraries);
+        return libraries;
+    }
+
+    private async Task SendLibrariesAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (Match is not null)
+            return;
+        var libraries = await FindLibrariesAsync(point, stop);
+        if (!libraries.IsSameAs(_sentLibraries))
+            await target.BroadcastAsync(libraries.ToCommand(KeepsOtherFunctions), stop);
+        _sentLibraries = libraries;
+    }
+
+    private string NameOfLog(string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";
+}

@@ -1,0 +1,39 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>A point of an archive.</summary>
+internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, JobProgress progress) : IRestoreSource
+{
+    public IReadOnlyList<string> Users => point.Users;
+
+    public async Task<RestoreReport> CheckAsync(int databases, CancellationToken stop)
+    {
+        var (bytes, missing, shards) = (0L, SlotSet.All, new HashSet<string>());
+        foreach (var shard in point.Shards)
+        {
+            var chain = await archive.FindChainAsync(shard.ChainId, stop);
+            bytes += chain.BaseBytes + shard.Offset - chain.BaseOffset;
+            missing = missing.Except(shard.Slots);
+            shards.Add(chain.Shard);
+        }
+
+        progress.Begin("verifying", bytes);
+        using var check = new CheckingTarget(loop, databases);
+        var libraries = await replayer.CheckAsync(point, check, stop);
+        return new RestoreReport
+        {
+            TimeMs = point.TimeMs,
+            IsOrdered = point.IsOrdered,
+            SourceShards = shards.Count,
+            Bytes = bytes,
+            BaseKeys = check.Counts.Keys,
+            LogWrites = check.Counts.Writes,
+            Libraries = libraries.Count,
+            Warnings = missing.IsEmpty ? [] : [$"No shard served the slots {missing} at that time. They stay empty."],
+        };
+    }
+
+    public Task WriteAsync(SlotSet slots, CancellationToken stop) => replayer.FillAsync(point, slots, stop);
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>
+/// Chooses what to restore for a time: every write that was acknowledged before it, few later ones, and never a flush from that time on, which is usually what the operator wants to undo.
+/// </summary>
+internal sealed class PointChoice(IArchiveReader archive, long? atMs)
+{
+    private const long GapMinMs = 2_000;
+    private const long OrderedWithinMs = 1_000;
+
+    public List<string> Warnings { get; } = [];
+
+    public bool EndsBeforeFlush { get; private set; }
+
+    /// <summary>The result may be no recorded point, and may name a chain twice, with different slots.</summary>
+    public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
+    {
+        if (atMs is not { } at)
+            return await FindNewestAsync(stop);
+        var (before, after) = await archive.FindPointsAsync(at, stop);
+        if (before is null)
+        {
+            var newest = await FindNewestAsync(stop);
+            throw new BackupException(Failure.Usage, $"The archive has nothing as old as {Format(at)}. Choose a time from {Format((after ?? newest).TimeMs)} to {Format(newest.TimeMs)}");
+        }
+
+        if (after is null || after.TimeMs - at > GapMinMs)
+        {
+            Warnings.Add(after is null
+                ? $"The archive ends at {Format(before.TimeMs)}, before the requested time. Later writes are missing."
+                : $"The archive has no point between {Format(before.TimeMs)} and {Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
+            return await CutAsync(before, stop);
+        }
+
+        for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
+        {
+            if (next.IsOrdered)
+                return next;
+        }
+
+        return await CutAsync(after, stop);
+    }
+
+    private static string Format(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
+        ?? throw new BackupException(Failure.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
+
+    /// <summary>Ends each chain of a point before its first flush.</summary>
+    private async Task<RestorePoint> CutAsync(RestorePoint point, CancellationToken stop)
+    {
+        // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
+        var clean = point;
+        while (await HasFlushAsync(clean, stop))
+        {
+            EndsBeforeFlush = true;
+            if ((await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is not { } earlier || clean.TimeMs - earlier.TimeMs > 2 * GapMinMs)
+                break;
+            clean = earlier;
+        }
+
+        if (!EndsBeforeFlush)
+            return point;
+        var flushed = SlotSet.None;
+        var cuts = new List<(ShardPosition Position, SlotSet FormerSlots)>();
+        foreach (var shard in point.Shards)
+        {
+            var cut = await FindFlushAsync(shard, stop);
+            var formerSlots = (await LogPath.FindAsync(archive, clean, shard, stop))?.Start.Slots ?? await FindSlotsByNameAsync(clean, shard, stop);
+            cuts.Add((cut ?? shard, formerSlots));
+            if (cut is not null)
+                flushed = flushed.Union(shard.Slots).Union(formerSlots);
+        }
+
+        // Nothing tells whether a slot has moved before or after the flush, so either chain may have only some of its keys there.
+        var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
+        if (!doubtful.IsEmpty)
+            Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {Format(clean.TimeMs)}.");
+        var shards = cuts.ConvertAll(cut => cut.Position with { Slots = cut.Position.Slots.Except(doubtful) });
+        foreach (var shard in clean.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(doubtful) }).Where(shard => !shard.Slots.IsEmpty))
+            shards.Add(await FindFlushAsync(shard, stop) ?? shard);
+        return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
+    }
+
+    /// <summary>The slots that a shard had at an earlier point, in a chain that a full resync has ended since.</summary>
+    private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
+    {
+        var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;
+        foreach (var shard in earlier.Shards)
+        {
+            if ((await archive.FindChainAsync(shard.ChainId, stop)).Shard == name)
+                return shard.Slots;
+        }
+
+        return SlotSet.None;
+    }
+
+    private async Task<bool> HasFlushAsync(RestorePoint point, CancellationToken stop)
+    {
+        foreach (var shard in point.Shards)
+        {
+            if (await FindFlushAsync(shard, stop) is not null)
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>The position of the first flush to be left out, if this position includes one. A new base may have its effect already.</summary>
+    private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop)
+    {
+        var chain = await archive.FindChainAsync(position.ChainId, stop);
+        return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
+
+        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => it.Command != "SWAPDB" && it.TimeMs >= atMs && it.Offset < position.Offset) is { } flush
+            ? position with { ChainId = log.Id, Offset = flush.Offset }
+            : null;
+    }
+}

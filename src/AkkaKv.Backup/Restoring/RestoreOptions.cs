@@ -1,0 +1,22 @@
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>What a restore is asked to do.</summary>
+internal sealed record RestoreOptions
+{
+    /// <summary>The Unix time to restore; null: the newest point.</summary>
+    public long? AtMs { get; init; }
+
+    /// <summary>Whether the target's keys and functions are removed, and its users overwritten.</summary>
+    public bool Replaces { get; init; }
+
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Only keys that match this glob are removed and written. Functions and users stay as they are.</summary>
+    public byte[]? Match { get; init; }
+
+    /// <summary>Names the source in the mark that the target bears until the restore is complete.</summary>
+    public string Description { get; init; } = "";
+
+    /// <summary>How long the target may be unreachable; null: for ever.</summary>
+    public long? PatienceMs { get; init; } = 60_000;
+}
