@@ -1,0 +1,96 @@
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Times that can be restored. A single backup is one moment.</summary>
+/// <param name="FromMs">The first point, in Unix time.</param>
+/// <param name="ToMs">The last point.</param>
+/// <param name="IsContinuous">Whether the follower recorded it.</param>
+/// <param name="Shards">The number of shards at the last point.</param>
+/// <param name="Bytes">The size of the bases and logs that its points use. Ranges can share them.</param>
+internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
+
+/// <summary>A FLUSHALL, or a FLUSHDB with its database, at the time when it reached the first shard.</summary>
+internal sealed record ListedFlush(long TimeMs, string Command, int? Database, string Client);
+
+/// <summary>What an archive can restore, according to its manifests.</summary>
+/// <param name="Ranges">By time.</param>
+/// <param name="Flushes">By time.</param>
+/// <param name="Interrupted">The folders of runs that have no point, because they were interrupted or are still busy.</param>
+/// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
+internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
+{
+    /// <summary>Equal commands at different shards within this time are taken for one.</summary>
+    private const long FlushSpreadMs = 2_000;
+
+    public static async Task<ArchiveListing> ReadAsync(ArchiveFiles files, IReadOnlyList<BackupFolder> backups, CancellationToken stop)
+    {
+        var pages = new PageReader(files);
+        var (ranges, flushes) = (new List<RestorableRange>(), new List<ChainEvent>());
+        var problems = backups.Select(backup => backup.Damage?.Message).OfType<string>().ToList();
+        foreach (var backup in backups)
+        {
+            try
+            {
+                var found = await backup.ReadAsync(manifest => ReadBackupAsync(pages, backup, manifest, stop), stop);
+                ranges.AddRange(found.Ranges);
+                flushes.AddRange(found.Flushes);
+            }
+            catch (BackupException e) when (e.Failure == Failure.Damaged)
+            {
+                problems.Add(e.Message);
+            }
+        }
+
+        var oldestMs = ranges.Min(range => (long?)range.FromMs);
+        return new ArchiveListing(
+            [.. ranges.OrderBy(range => range.FromMs)],
+            [.. Merge(flushes).Where(flush => flush.TimeMs >= oldestMs)],
+            [.. backups.Where(backup => backup.IsUnfinished).Select(backup => files.PathOf(backup.Name))],
+            problems);
+    }
+
+    private static async Task<(List<RestorableRange> Ranges, List<ChainEvent> Flushes)> ReadBackupAsync(PageReader pages, BackupFolder backup, Manifest manifest, CancellationToken stop)
+    {
+        var chains = await pages.ReadChainsAsync(backup.Name, manifest, stop);
+        var oldestMs = manifest.Points.Pages.FirstOrDefault()?.Min ?? manifest.Points.Items.FirstOrDefault()?.TimeMs ?? 0;
+        var ranges = (await pages.ReadAllAsync(backup.Index, ListKinds.Periods, manifest.Periods, stop)).ConvertAll(period => new RestorableRange(
+            Math.Max(period.FromMs, oldestMs), period.ToMs, backup.IsContinuous, period.Shards,
+            chains.Where(chain => chain.FirstPointMs <= period.ToMs && chain.LastPointMs >= period.FromMs).Sum(chain => chain.CountBytes())));
+        var flushes = new List<ChainEvent>();
+        foreach (var chain in chains)
+        {
+            var events = await pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Events, chain.Events, stop);
+            flushes.AddRange(events.Where(item => item.Command is "FLUSHALL" or "FLUSHDB").Select(item => new ChainEvent(chain, item)));
+        }
+
+        return (ranges, flushes);
+    }
+
+    private static IEnumerable<ListedFlush> Merge(List<ChainEvent> flushes)
+    {
+        var groups = new List<List<ChainEvent>>();
+        var firstRecent = 0;
+        foreach (var flush in flushes.OrderBy(flush => flush.Event.TimeMs).DistinctBy(flush => (flush.Chain.Shard, flush.Chain.End.ReplicationId, flush.Event.Offset, flush.Action)))
+        {
+            while (firstRecent < groups.Count && groups[firstRecent][0].Event.TimeMs < flush.Event.TimeMs - FlushSpreadMs)
+                firstRecent++;
+
+            // Clients are not compared: the same one has another port at each shard.
+            var same = groups.FindIndex(firstRecent, group =>
+                group[0].Action == flush.Action && group.All(other => other.Chain.Shard != flush.Chain.Shard || other.Event.Offset == flush.Event.Offset));
+            if (same < 0)
+                groups.Add([flush]);
+            else
+                groups[same].Add(flush);
+        }
+
+        return groups.Select(group => new ListedFlush(
+            group[0].Event.TimeMs, group[0].Action.Command, group[0].Action.Database, group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
+    }
+
+    private sealed record ChainEvent(StoredChain Chain, DatabaseEvent Event)
+    {
+        public (string Command, int? Database) Action => (Event.Command, Event.Databases is [var database] ? database : null);
+    }
+}

@@ -1,0 +1,138 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Reads the backups that an archive had when it was opened. A follower may go on meanwhile.</summary>
+internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFolder> backups) : IArchiveReader
+{
+    private const int CachedEventLists = 256;
+
+    private readonly PageReader _pages = new(files);
+    private readonly Dictionary<string, (PagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
+
+    /// <summary>A place without an archive is read as an archive without points.</summary>
+    public static async Task<ArchiveReader> OpenAsync(ToolLoop loop, IArchiveStore store, CancellationToken stop)
+    {
+        var files = new ArchiveFiles(loop, store);
+        var backups = await BackupFolder.LoadAllAsync(files, stop);
+        foreach (var backup in backups.Where(backup => backup.Damage is not null))
+            loop.Log.Warning("{0}", backup.Damage!.Message);
+        return new ArchiveReader(files, backups);
+    }
+
+    public Task<ArchiveListing> ListAsync(CancellationToken stop) => ArchiveListing.ReadAsync(files, backups, stop);
+
+    public async Task<(RestorePoint? Before, RestorePoint? After)> FindPointsAsync(long timeMs, CancellationToken stop)
+    {
+        RestorePoint? before = null, after = null;
+
+        // A single backup at exactly this time does not depend on the follower's files.
+        foreach (var backup in backups.OrderBy(backup => backup.IsContinuous))
+        {
+            var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, stop), stop);
+            if (last?.TimeMs == timeMs)
+                return (last, last);
+            var first = await backup.ReadAsync(manifest => _pages.FindFirstAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
+            before = before is null || last?.TimeMs > before.TimeMs ? last : before;
+            after = after is null || first?.TimeMs < after.TimeMs ? first : after;
+        }
+
+        if (backups.FirstOrDefault(backup => MayHideBetterPoint(backup, timeMs, before)) is { Damage: { } damage })
+        {
+            var advice = before is null ? "" : $" To restore the last intact point before it, use --at {DateTimeOffset.FromUnixTimeMilliseconds(before.TimeMs):yyyy-MM-dd'T'HH:mm:ss.fff'Z'}.";
+            throw new BackupException(Failure.Damaged, damage.Message + advice);
+        }
+
+        return (before, after);
+    }
+
+    public Task<Chain> FindChainAsync(string chainId, CancellationToken stop) => ReadChainAsync(chainId, stop, async chain =>
+    {
+        if (!_events.TryGetValue(chainId, out var events) || events.Stored != chain.Events)
+        {
+            events = (chain.Events, await _pages.ReadAllAsync(ArchiveNames.FolderOf(chainId), ListKinds.Events, chain.Events, stop));
+            if (_events.Count >= CachedEventLists)
+                _events.Clear();
+            _events[chainId] = events;
+        }
+
+        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces, events.All);
+    });
+
+    public string NameOfBase(string chainId) => files.PathOf($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var chain = await ReadChainAsync(chainId, stop, Task.FromResult);
+        await using var pieces = files.StreamAsync(ArchiveNames.FolderOf(chainId), chain.Base, stop).GetAsyncEnumerator(stop);
+        while (await MoveNextAsync())
+            yield return pieces.Current;
+
+        Task<bool> MoveNextAsync()
+        {
+            // A failure stands, unless the newest manifest shows that the chain has expired.
+            var step = pieces.MoveNextAsync().AsTask();
+            return ReadChainAsync(chainId, stop, _ => step);
+        }
+    }
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(string chainId, long fromOffset, long toOffset, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var ahead = new Queue<Task<ArraySegment<byte>>>();
+        try
+        {
+            for (var requested = fromOffset; fromOffset < toOffset;)
+            {
+                while (requested < toOffset && ahead.Count < ArchiveFiles.Parallelism && requested - fromOffset < 2 * Segment.BytesMax)
+                {
+                    var end = Math.Min(toOffset, (await ReadChainAsync(chainId, stop, chain => FindSegmentAsync(chain, requested, stop))).End());
+                    ahead.Enqueue(ReadSegmentAsync(chainId, requested, end, reading.Token));
+                    requested = end;
+                }
+
+                var bytes = await ahead.Dequeue();
+                yield return bytes;
+                fromOffset += bytes.Count;
+                ArrayPool<byte>.Shared.Return(bytes.Array!);
+            }
+        }
+        finally
+        {
+            reading.Cancel();
+            await StoreTasks.SettleAsync(Task.WhenAll(ahead));
+        }
+    }
+
+    /// <summary>Reads a part of one segment into a pooled array. If the follower has replaced the segment, its successor has the same bytes and more.</summary>
+    public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) => ReadChainAsync(chainId, stop, async chain =>
+    {
+        var (folder, segment) = (ArchiveNames.FolderOf(chainId), await FindSegmentAsync(chain, fromOffset, stop));
+        if (segment.End() < toOffset)
+            throw files.Damaged($"{folder}/{segment.File.Name}", $"it ends before offset {toOffset}");
+        return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
+    });
+
+    /// <summary>Of a single backup without a manifest only the start is known. The follower's spare knows all points up to its own newest.</summary>
+    private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
+        backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
+            ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)
+            : backup.Manifest.NewestPoint() is not { } known || known.TimeMs < timeMs);
+
+    private async Task<Segment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
+        await _pages.FindFirstAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Segments, chain.Log, offset, offset, stop)
+        ?? throw files.Damaged(ArchiveNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
+
+    private async Task<T> ReadChainAsync<T>(string chainId, CancellationToken stop, Func<StoredChain, Task<T>> read)
+    {
+        var name = ArchiveNames.BackupOf(chainId);
+        var backup = backups.FirstOrDefault(backup => backup.Name == name) ?? throw Expired();
+        return await backup.ReadAsync(async manifest => await read(await backup.FindChainAsync(_pages, manifest, chainId, stop) ?? throw Expired()), stop);
+
+        BackupException Expired() =>
+            new(Failure.Damaged, $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
+    }
+}

@@ -1,0 +1,194 @@
+using System.Runtime.ExceptionServices;
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Backup.Archives.Writing;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Collects logs and points into batches, and stores them in the background. After a lasting failure, every call that adds or waits throws it.</summary>
+internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
+{
+    private const long FullBytes = 64 << 20;
+    private const long EarlyFlushBytes = 8 << 20;
+    private const long PointBytesPerShard = 256;
+
+    /// <summary>How long a process that is about to end waits for deletions that a later run can also do.</summary>
+    private const long CleaningPatienceMs = 2_000;
+
+    private readonly ArchiveFiles _files;
+    private readonly BackupFolder _backup;
+    private readonly ArchiveOptions _options;
+    private readonly PageWriter _pages;
+    private readonly BatchCommitter _committer;
+    private readonly Signal _due;
+    private readonly CancellationTokenSource _closed = new();
+    private readonly Dictionary<string, (long From, long To)> _openLogs;
+    private Batch _batch = new();
+    private long _storingBytes;
+    private RestorePoint? _lastAdded;
+    private ExceptionDispatchInfo? _failure;
+    private Task _running = Task.CompletedTask;
+
+    private ArchiveWriter(ArchiveFiles files, BackupFolder backup, ArchiveOptions options)
+    {
+        (_files, _backup, _options) = (files, backup, options);
+        _pages = new PageWriter(files, backup.Manifest.Run, _closed.Token);
+        _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
+        _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
+        _lastAdded = LastStored;
+        (_due, Stored) = (new Signal(files.Loop), new Signal(files.Loop));
+        Reader = new ArchiveReader(files, [backup]);
+    }
+
+    /// <summary>The chains that were not ended, oldest first. Retention keeps each of them until it is ended.</summary>
+    public IReadOnlyList<Chain> Resumable { get; private set; } = [];
+
+    public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;
+
+    /// <summary>The newest restorable point, which at first is that of the follower's last run.</summary>
+    public RestorePoint? LastStored => _committer.LastStored;
+
+    /// <summary>Notified after each batch, and after a lasting failure.</summary>
+    public Signal Stored { get; }
+
+    /// <summary>Retention keeps all times from this one on.</summary>
+    public long? KeepFromMs
+    {
+        get => _committer.KeepFromMs;
+        set => _committer.KeepFromMs = value;
+    }
+
+    /// <summary>Reads this backup, up to <see cref="LastStored"/>.</summary>
+    public IArchiveReader Reader { get; }
+
+    /// <summary>The bytes of bases and logs that this run has stored.</summary>
+    public long StoredBytes { get; private set; }
+
+    public long StoreErrors => _files.Retries.Errors;
+
+    public static async Task<ArchiveWriter> OpenAsync(ToolLoop loop, IArchiveStore store, ArchiveOptions options, CancellationToken stop)
+    {
+        var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
+        var backup = await ManifestCommits.BeginAsync(files, options, stop);
+        var writer = new ArchiveWriter(files, backup, options);
+        writer.Resumable = await StoreTasks.MapAsync(backup.Manifest.Chains, chain => writer.Reader.FindChainAsync(chain.Id, stop));
+        files.Retries.RepeatsRefusals = options.IsContinuous;
+        if (backup.Manifest.Run > 1)
+            writer._committer.Sweep();
+        writer._running = writer.RunAsync();
+        return writer;
+    }
+
+    public IBaseWriter BeginBase(string shard, string replicationId, long offset)
+    {
+        _failure?.Throw();
+        var id = ArchiveNames.ChainId(_backup.Name, _pages.NextSerial(), _backup.Manifest.Writer);
+        return new BaseWriter(_files, id, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
+
+        void Add(StoredFile file)
+        {
+            _batch.NewChains.Add(new StoredChain(id, shard, offset, file, new StreamPosition(replicationId, offset, 0), new([], []), new([], [])));
+            _openLogs[id] = (offset, offset);
+            StoredBytes += file.Bytes;
+        }
+    }
+
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events)
+    {
+        _failure?.Throw();
+        if (!_openLogs.TryGetValue(chainId, out var log) || log.To + commands.Length != end.Offset)
+            throw new InvalidOperationException($"{commands.Length} bytes that end at {end.Offset} do not continue {chainId} at {log.To}.");
+        _openLogs[chainId] = (log.From, end.Offset);
+        var change = _batch.ChangeOf(chainId);
+        change.Append(commands);
+        change.Events.AddRange(events);
+        change.End = end;
+        _batch.Bytes += commands.Length;
+        if (_batch.Bytes >= EarlyFlushBytes)
+            _due.Notify();
+    }
+
+    public void MarkReplacement(string chainId, string formerChainId) => _batch.ChangeOf(chainId).Replaces = formerChainId;
+
+    public void AddPoint(RestorePoint point)
+    {
+        _failure?.Throw();
+        if (point.Shards.FirstOrDefault(shard => !_openLogs.TryGetValue(shard.ChainId, out var log) || shard.Offset < log.From || shard.Offset > log.To) is { } uncovered)
+            throw new InvalidOperationException($"The log of {uncovered.ChainId} does not have offset {uncovered.Offset}.");
+
+        // The newest state must stay the last point when the clock is set back.
+        if (point.TimeMs <= _lastAdded?.TimeMs)
+            point = point with { TimeMs = _lastAdded.TimeMs + 1 };
+        foreach (var change in point.Shards.Select(shard => _batch.ChangeOf(shard.ChainId)))
+            (change.FirstPointMs, change.LastPointMs) = (change.FirstPointMs ?? point.TimeMs, point.TimeMs);
+        _batch.Points.Add(_lastAdded = point);
+        _batch.Bytes += PointBytesPerShard * (point.Shards.Count + 1);
+    }
+
+    public void EndChain(string chainId)
+    {
+        if (_openLogs.Remove(chainId) && _options.IsContinuous)
+            _batch.ChangeOf(chainId).HasEnded = true;
+    }
+
+    public async Task FlushAsync(CancellationToken stop)
+    {
+        var batch = _batch;
+        batch.IsAwaited = true;
+        _due.Notify();
+        while (!batch.IsStored)
+        {
+            _failure?.Throw();
+            await Stored.WaitAsync(stop);
+        }
+
+        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackups.AbandonedAfterMs, stop);
+    }
+
+    /// <summary>Stops writing, and tries for a moment to delete discarded bases and a single backup that has no point. It does not flush, and never fails.</summary>
+    public async Task CloseAsync()
+    {
+        Dispose();
+        using var patience = new CancellationTokenSource();
+        var stop = patience.Token;
+        _committer.Clean(() => _running);
+        if (!_options.IsContinuous && LastStored is null)
+            _committer.Clean(() => SingleBackups.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
+        await _committer.WaitForCleaningAsync(CleaningPatienceMs, CancellationToken.None);
+        patience.Cancel();
+    }
+
+    /// <summary>Stops writing. What was not flushed may be lost.</summary>
+    public void Dispose() => _closed.Cancel();
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            for (var startMs = _files.Loop.NowMs; ;)
+            {
+                if (!_batch.IsAwaited && _batch.Bytes < EarlyFlushBytes)
+                    await _due.WaitAsync(Math.Max(1, _options.FlushIntervalMs - (_files.Loop.NowMs - startMs)), _closed.Token);
+                startMs = _files.Loop.NowMs;
+                if (_batch.IsAwaited || !_batch.IsEmpty)
+                    await StoreBatchAsync();
+            }
+        }
+        catch (Exception e)
+        {
+            _failure = ExceptionDispatchInfo.Capture(e);
+            Stored.Notify();
+        }
+    }
+
+    private async Task StoreBatchAsync()
+    {
+        var batch = _batch;
+        (_batch, _storingBytes) = (new Batch(), batch.Bytes);
+        var logBytes = batch.Changes.Values.Sum(change => change.Segments.Sum(segment => (long)segment.Length));
+        await _committer.StoreAsync(batch);
+        (batch.IsStored, _storingBytes) = (true, 0);
+        StoredBytes += logBytes;
+        Stored.Notify();
+    }
+}

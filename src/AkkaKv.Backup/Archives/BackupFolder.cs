@@ -1,0 +1,133 @@
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>One backup of an archive, as of the newest manifest that was read or written. Backups share no files.</summary>
+internal sealed class BackupFolder(ArchiveFiles files, string name)
+{
+    private const int LoadAttempts = 20;
+    private const int SuccessorsTried = 8;
+
+    public string Name => name;
+
+    public string Index => ArchiveNames.Index(name);
+
+    public bool IsContinuous => name == ArchiveNames.Follower;
+
+    /// <summary>Empty if there is none. With <see cref="Damage"/>, it is the spare if that can be read.</summary>
+    public Manifest Manifest { get; set; } = Manifest.Empty;
+
+    /// <summary>Why the newest manifest cannot be read.</summary>
+    public BackupException? Damage { get; private set; }
+
+    public FolderEntries Entries { get; private set; } = new([], []);
+
+    /// <summary>Whether its run was interrupted, or is still busy, before its first point.</summary>
+    public bool IsUnfinished => Damage is null && Manifest.NewestPoint() is null;
+
+    public static async Task<List<BackupFolder>> LoadAllAsync(ArchiveFiles files, CancellationToken stop)
+    {
+        var names = (await files.ListAsync("", stop)).Folders.Where(folder => folder == ArchiveNames.Follower || ArchiveNames.StartOf(folder) is not null);
+        return await StoreTasks.MapAsync(names, async folder =>
+        {
+            var backup = new BackupFolder(files, folder);
+            await backup.LoadAsync(stop);
+            return backup;
+        });
+    }
+
+    public async Task LoadAsync(CancellationToken stop)
+    {
+        try
+        {
+            (Manifest, Damage) = (await ReadNewestAsync(stop), null);
+        }
+        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        {
+            Damage = e;
+            await StoreTasks.SettleAsync(UseSpareAsync());
+        }
+
+        async Task UseSpareAsync() => Manifest = await ReadSpareAsync(stop) ?? Manifest;
+    }
+
+    public async Task<Manifest?> ReadSpareAsync(CancellationToken stop) =>
+        FindNewest(ArchiveNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchiveNames.SparePrefix, sequence, stop) : null;
+
+    /// <summary>Runs a read again if it has failed because a writer has replaced or deleted files meanwhile.</summary>
+    public async Task<T> ReadAsync<T>(Func<Manifest, Task<T>> read, CancellationToken stop)
+    {
+        for (string? lastProblem = null; ;)
+        {
+            var manifest = Manifest;
+            try
+            {
+                return await read(manifest);
+            }
+            catch (BackupException e) when (e.Failure == Failure.Damaged && e.Message != lastProblem)
+            {
+                if (!await HasChangedAsync(manifest, stop))
+                    throw;
+                lastProblem = e.Message;
+            }
+        }
+    }
+
+    /// <summary>Loads the newest manifest, and tells whether it is another one.</summary>
+    public async Task<bool> HasChangedAsync(Manifest since, CancellationToken stop)
+    {
+        var fresh = new BackupFolder(files, name);
+        await fresh.LoadAsync(stop);
+        if (fresh.Damage is null && (fresh.Manifest.Sequence > Manifest.Sequence || fresh.Manifest.Sequence == 0))
+            (Manifest, Entries) = (fresh.Manifest, fresh.Entries);
+        return Manifest.Sequence != since.Sequence;
+    }
+
+    public async Task<StoredChain?> FindChainAsync(PageReader pages, Manifest manifest, string chainId, CancellationToken stop)
+    {
+        var key = ArchiveNames.KeyOf(chainId);
+        var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(Index, ListKinds.Chains, manifest.EndedChains, key, key, stop);
+        return found?.Id == chainId ? found : null;
+    }
+
+    private long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
+
+    private async Task<Manifest> ReadNewestAsync(CancellationToken stop)
+    {
+        for (var attempt = 1; attempt <= LoadAttempts; attempt++)
+        {
+            Entries = await files.ListAsync(name, stop);
+            var spare = FindNewest(ArchiveNames.SparePrefix);
+            if (FindNewest(ArchiveNames.ManifestPrefix) is { } sequence && sequence >= (spare ?? 0))
+            {
+                if ((await TryReadAsync(ArchiveNames.ManifestPrefix, sequence, stop) ?? await TryReadSuccessorAsync(sequence, stop)) is { } manifest)
+                    return manifest;
+            }
+            else if (Entries.Files.Any(file => file is ArchiveNames.Unfinished or ArchiveNames.Deleting) || (Entries.Folders.Count == 0 && spare is null))
+            {
+                return Manifest.Empty;
+            }
+            else if (attempt > 2)
+            {
+                // One listing is no proof, because it is not atomic.
+                throw files.Missing(ArchiveNames.Root(name, ArchiveNames.ManifestPrefix, spare ?? 1) + (IsContinuous ? " or a later manifest" : ""));
+            }
+        }
+
+        throw new BackupException(Failure.Unreachable, $"The manifest in {files.PathOf(name)} is replaced faster than it can be read. Try again, or stop the follower.");
+    }
+
+    /// <summary>Over a slow link, each listing is out of date when it arrives.</summary>
+    private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
+        (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop))).LastOrDefault(found => found is not null);
+
+    private async Task<Manifest?> TryReadAsync(string prefix, long sequence, CancellationToken stop)
+    {
+        var file = ArchiveNames.Root(name, prefix, sequence);
+        if (await files.TryReadAsync(file, stop) is not { } bytes)
+            return null;
+        return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
+            files.PathOf(file), bytes, manifest => ListKinds.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
+    }
+}

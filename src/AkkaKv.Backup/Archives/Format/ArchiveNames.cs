@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace AkkaKv.Backup.Archives.Format;
+
+/// <summary>The names in an archive. A backup is a folder at its top: the follower's, or that of one "backup create".</summary>
+internal static partial class ArchiveNames
+{
+    public const string Follower = "follow";
+    public const string Base = "base.rdb";
+    public const string ManifestPrefix = "manifest-";
+    public const string SparePrefix = "spare-";
+
+    /// <summary>Marks a single backup that has no manifest yet.</summary>
+    public const string Unfinished = "unfinished";
+
+    /// <summary>Marks a single backup whose manifest was deleted on purpose.</summary>
+    public const string Deleting = "deleting";
+
+    private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
+    private const string SinglePattern = @"backup-(?<time>[0-9]{8}T[0-9]{6}\.[0-9]{3}Z)-[0-9a-f]{8}";
+    private const string SerialPattern = "(?<run>[0-9]{6,9})-(?<number>[0-9]{10,18})";
+
+    public static string Single(DateTimeOffset start, string writer) => $"backup-{start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{writer}";
+
+    /// <summary>When a single backup began; null for any other name.</summary>
+    public static long? StartOf(string backup) =>
+        DateTimeOffset.TryParseExact(SingleName().Match(backup).Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var start)
+            ? start.ToUnixTimeMilliseconds()
+            : null;
+
+    public static string Root(string backup, string prefix, long sequence) => $"{backup}/{prefix}{sequence:D12}.json";
+
+    /// <summary>The number of a manifest or spare; null for any other file.</summary>
+    public static long? SequenceOf(string file, string prefix) =>
+        file.Length == prefix.Length + 17 && file.StartsWith(prefix, StringComparison.Ordinal) && file.EndsWith(".json", StringComparison.Ordinal)
+        && long.TryParse(file.AsSpan(prefix.Length, 12), NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
+            ? sequence
+            : null;
+
+    /// <summary>Begins the name of a segment, page or chain. No such name is ever used twice.</summary>
+    public static string Serial(int run, long number) => $"{run:D6}-{number:D10}";
+
+    /// <summary>The run that wrote a segment, page or chain; null for any other name.</summary>
+    public static int? RunOf(string name) => SerialStart().Match(name) is { Success: true } match ? (int)Number(match, "run") : null;
+
+    public static string Index(string backup) => $"{backup}/index";
+
+    public static string Chains(string backup) => $"{backup}/chains";
+
+    public static string ChainId(string backup, string serial, string writer) => $"{backup}_{serial}-{writer}";
+
+    public static bool IsChainId(string id) => ChainName().IsMatch(id);
+
+    public static string BackupOf(string chainId) => chainId.Split('_')[0];
+
+    public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
+
+    /// <summary>A number that is close for chains of a similar age.</summary>
+    public static long KeyOf(string chainId) => ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
+
+    public static bool IsFile(string name) => name == Base || FileName().IsMatch(name);
+
+    private static long Number(Match match, string group) => long.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex($@"^{SinglePattern}\z")]
+    private static partial Regex SingleName();
+
+    [GeneratedRegex($"^{SerialPattern}")]
+    private static partial Regex SerialStart();
+
+    [GeneratedRegex($@"^{SerialPattern}\.(resp|json)\z")]
+    private static partial Regex FileName();
+
+    [GeneratedRegex($@"^({Follower}|{SinglePattern})_{SerialPattern}-[0-9a-f]{{8}}\z")]
+    private static partial Regex ChainName();
+}

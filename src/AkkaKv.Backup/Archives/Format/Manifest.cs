@@ -1,0 +1,49 @@
+namespace AkkaKv.Backup.Archives.Format;
+
+/// <summary>The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the format.</summary>
+/// <param name="Sequence">The number in the file's name. The highest one counts.</param>
+/// <param name="Run">Counts the starts of the follower.</param>
+/// <param name="Writer">Random for each run, so that two writers never write the same bytes.</param>
+/// <param name="ClusterId">Empty if the source has none.</param>
+/// <param name="Points">By time, which strictly ascends.</param>
+/// <param name="Periods">The times in which points are close together.</param>
+/// <param name="Chains">Those that may still grow.</param>
+/// <param name="EndedChains">The others, in the order in which they ended.</param>
+internal sealed record Manifest(
+    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<Period> Periods, StoredChain[] Chains, PagedList<StoredChain> EndedChains)
+{
+    public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
+
+    public RestorePoint? NewestPoint() => Points.Items.LastOrDefault();
+}
+
+/// <summary>A list whose older items are in files of their own, so that it stays small at any length. Each page is again such a list.</summary>
+internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
+
+/// <summary>A page, its height above the items, and the smallest and largest key below it.</summary>
+internal sealed record PageLink(StoredFile File, int Level, long Min, long Max);
+
+/// <summary>A file in the folder of its chain or list.</summary>
+internal sealed record StoredFile(string Name, long Bytes, string Sha256);
+
+/// <summary>The part of a log that begins at a replication offset.</summary>
+internal sealed record Segment(long Offset, StoredFile File)
+{
+    public const int BytesMax = 4 << 20;
+
+    public long End() => Offset + File.Bytes;
+}
+
+/// <summary>The first and the last of a series of points, and the number of shards in the last.</summary>
+internal sealed record Period(long FromMs, long ToMs, int Shards)
+{
+    public const long GapMaxMs = 2_000;
+}
+
+/// <summary>A <see cref="Chain"/> with its files, and the times of the first and last point that name it.</summary>
+internal sealed record StoredChain(
+    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<Segment> Log, PagedList<DatabaseEvent> Events,
+    string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)
+{
+    public long CountBytes() => Base.Bytes + End.Offset - BaseOffset;
+}

@@ -1,0 +1,86 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Reads <see cref="PagedList{T}"/>s, and caches the pages that it has read last.</summary>
+/// <param name="files">The archive.</param>
+/// <param name="damaged">If given, it is told of each damaged page, which then counts as empty.</param>
+internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
+{
+    private const int CachedPages = 32;
+
+    private readonly OrderedDictionary<StoredFile, object> _cache = [];
+
+    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop) => WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
+
+    /// <summary>The items with a key from <paramref name="min"/> to <paramref name="max"/>, in the list's order.</summary>
+    public async IAsyncEnumerable<T> WalkAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
+    {
+        foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
+        {
+            await foreach (var item in WalkAsync(folder, kind, await ReadAsync(folder, kind, link, stop), min, max, stop))
+                yield return item;
+        }
+
+        foreach (var item in list.Items.Where(item => kind.Keys(item) is var keys && keys.Max >= min && keys.Min <= max))
+            yield return item;
+    }
+
+    /// <summary>The first item with a key from <paramref name="min"/> to <paramref name="max"/>.</summary>
+    public async Task<T?> FindFirstAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long min, long max, CancellationToken stop)
+    {
+        await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
+            return item;
+        return default;
+    }
+
+    /// <summary>The last item with a key up to <paramref name="max"/>.</summary>
+    public async Task<T?> FindLastAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long max, CancellationToken stop)
+        where T : class =>
+        list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
+        ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop) : null);
+
+    public async Task<List<T>> ReadAllAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, CancellationToken stop)
+    {
+        var items = new List<T>();
+        foreach (var page in await StoreTasks.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
+            items.AddRange(await ReadAllAsync(folder, kind, page, stop));
+        items.AddRange(list.Items);
+        return items;
+    }
+
+    public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
+        [.. await ReadAllAsync(ArchiveNames.Index(backup), ListKinds.Chains, manifest.EndedChains, stop), .. manifest.Chains];
+
+    /// <summary>Adds the names of all pages of a list, without reading those at the lowest level.</summary>
+    public async Task CollectNamesAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, HashSet<string> names, CancellationToken stop)
+    {
+        names.UnionWith(list.Pages.Select(link => link.File.Name));
+        foreach (var page in await StoreTasks.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
+            await CollectNamesAsync(folder, kind, page, names, stop);
+    }
+
+    public async Task<PagedList<T>> ReadAsync<T>(string folder, ListKind<T> kind, PageLink link, CancellationToken stop)
+    {
+        if (_cache.TryGetValue(link.File, out var cached) && cached is PagedList<T> known)
+            return known;
+        try
+        {
+            var bytes = await files.ReadAsync(folder, link.File, stop);
+            var page = await files.Loop.OffloadAsync(() => ManifestJson.Read<PagedList<T>>(
+                files.PathOf($"{folder}/{link.File.Name}"), bytes, list => kind.IsValid(list) && list.Pages.All(child => child.Level < link.Level)));
+            ArrayPool<byte>.Shared.Return(bytes.Array!);
+            if (_cache.Count == CachedPages)
+                _cache.RemoveAt(0);
+            _cache[link.File] = page;
+            return page;
+        }
+        catch (BackupException e) when (e.Failure == Failure.Damaged && damaged is not null)
+        {
+            damaged(e);
+            return new PagedList<T>([], []);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Calls to a store that run beside each other.</summary>
+internal static class StoreTasks
+{
+    /// <summary>Waits for a call whose outcome no longer matters.</summary>
+    public static async Task SettleAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            // The caller has ended for a reason of its own.
+        }
+    }
+
+    /// <summary>Makes a call for each item, several at once. The results have the order of the items.</summary>
+    public static async Task<List<TResult>> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> call)
+    {
+        var results = new List<TResult>();
+        foreach (var chunk in items.Chunk(ArchiveFiles.Parallelism))
+            results.AddRange(await Task.WhenAll(chunk.Select(call)));
+        return results;
+    }
+}

@@ -1,0 +1,129 @@
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>Stores batches, one at a time: first the data, then the manifest. Files are deleted in the background, once neither the manifest nor its spare uses them.</summary>
+internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, PageWriter pages, ArchiveOptions options, CancellationToken stop)
+{
+    private const long SpareIntervalMs = 10_000;
+    private const long PruneIntervalMinMs = 1_000;
+    private const long PruneIntervalMaxMs = 600_000;
+
+    private readonly ManifestBuilder _builder = new(backup, pages, stop);
+    private readonly Signal _cleaned = new(files.Loop);
+    private Manifest _manifest = backup.Manifest;
+    private Task _cleaning = Task.CompletedTask;
+    private long _spareSequence = backup.Manifest.Sequence;
+    private long _nextSpareMs = long.MinValue;
+    private long _nextPruneMs = long.MinValue;
+
+    public long? KeepFromMs { get; set; }
+
+    public RestorePoint? LastStored { get; private set; } = backup.Manifest.NewestPoint();
+
+    /// <summary>Deletes what earlier runs of the follower have left. They can no longer commit it.</summary>
+    public void Sweep()
+    {
+        var manifest = _manifest;
+        Clean(async () => await DeleteAsync(await Leftovers.FindAsync(files, backup.Name, manifest, manifest.Run - 1, stop)));
+    }
+
+    /// <summary>Queues a deletion. Its failure does not fail the backup.</summary>
+    public void Clean(Func<Task> delete) => _cleaning = CleanAsync(_cleaning, delete);
+
+    public async Task WaitForCleaningAsync(long timeoutMs, CancellationToken waiting)
+    {
+        for (var startMs = files.Loop.NowMs; !_cleaning.IsCompleted && files.Loop.NowMs - startMs < timeoutMs;)
+            await _cleaned.WaitAsync(timeoutMs - (files.Loop.NowMs - startMs), waiting);
+    }
+
+    public async Task StoreAsync(Batch batch)
+    {
+        if (batch.IsEmpty && (!options.IsContinuous || _spareSequence == _manifest.Sequence))
+            return;
+        _manifest = await _builder.AddAsync(_manifest, batch);
+        if (options.IsContinuous)
+        {
+            var hasPruned = batch.Points.Count > 0 && await TryPruneAsync();
+            await CommitAsync(writesSpare: hasPruned || batch.IsAwaited || files.Loop.NowMs >= _nextSpareMs);
+        }
+        else if (_manifest.NewestPoint() is not null)
+        {
+            await CommitAsync(writesSpare: false);
+            Clean(() => SingleBackups.PruneAsync(files, FindRetentionStart(), stop));
+        }
+    }
+
+    private async Task CommitAsync(bool writesSpare)
+    {
+        _manifest = _manifest with { Sequence = _manifest.Sequence + 1 };
+        if (!await ManifestCommits.TryCommitAsync(files, backup, _manifest, writesSpare, stop))
+        {
+            throw new BackupException(Failure.InUse, options.IsContinuous
+                ? $"Another follower has taken over {files.Store.Location}, or the archive was deleted. Run only one follower for each archive."
+                : $"{files.PathOf(backup.Name)} was deleted while it was being written. Create the backup again.");
+        }
+
+        LastStored = _manifest.NewestPoint();
+        if (!writesSpare)
+            return;
+        (_spareSequence, _nextSpareMs) = (_manifest.Sequence, files.Loop.NowMs + SpareIntervalMs);
+        var unused = _builder.TakeUnused();
+        Clean(() => DeleteAsync(unused));
+    }
+
+    /// <summary>Never after <see cref="LastStored"/>, which a reader may pick while the next manifest is on its way.</summary>
+    private long? FindRetentionStart() => options.RetentionMs is { } retentionMs && LastStored is { } last
+        ? Math.Min(Math.Min(files.Loop.Machine.Clock.UnixMs() - retentionMs, last.TimeMs), KeepFromMs ?? long.MaxValue)
+        : null;
+
+    private async Task<bool> TryPruneAsync()
+    {
+        if (files.Loop.NowMs < _nextPruneMs || FindRetentionStart() is not { } keepFromMs)
+            return false;
+        _nextPruneMs = files.Loop.NowMs + Math.Clamp(options.RetentionMs!.Value / 20, PruneIntervalMinMs, PruneIntervalMaxMs);
+        try
+        {
+            var whole = _manifest;
+            _manifest = await _builder.PruneAsync(whole, keepFromMs);
+            return _manifest != whole;
+        }
+        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        {
+            _nextPruneMs = files.Loop.NowMs + PruneIntervalMaxMs;
+            files.Loop.Log.Warning("Expired data stay in the archive, because {0}", e.Message);
+            return false;
+        }
+    }
+
+    private async Task DeleteAsync(Leftovers unused)
+    {
+        await files.DeleteAsync(unused.Files, stop);
+        foreach (var folder in unused.Folders)
+            await files.DeleteFolderAsync(folder, stop);
+    }
+
+    private async Task CleanAsync(Task earlier, Func<Task> delete)
+    {
+        await earlier;
+        try
+        {
+            await delete();
+        }
+        catch (BackupException e)
+        {
+            files.Loop.Log.Warning("Unused files stay in the archive. {0}", e.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // The next run finds what is left.
+        }
+        catch (Exception e)
+        {
+            files.Loop.Log.Error(e, "Deleting unused files has failed");
+        }
+
+        _cleaned.Notify();
+    }
+}

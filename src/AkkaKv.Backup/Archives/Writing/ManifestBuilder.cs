@@ -1,0 +1,126 @@
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>Stores the segments and pages of the next manifest, and notes the files that it no longer needs.</summary>
+internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, CancellationToken stop)
+{
+    /// <summary>A smaller segment is replaced by one that also has the next commands, so that a quiet shard does not leave a file for each of them.</summary>
+    private const int SmallSegmentBytes = 32 * 1024;
+
+    /// <summary>The distance of the points that are kept while nothing changes.</summary>
+    private const long IdleStepMs = 1_000;
+
+    private readonly Dictionary<string, PooledBytes> _smallSegments = [];
+    private Leftovers _unused = new();
+
+    public Leftovers TakeUnused()
+    {
+        var unused = _unused;
+        _unused = new Leftovers();
+        return unused;
+    }
+
+    public async Task<Manifest> AddAsync(Manifest manifest, Batch batch)
+    {
+        var chains = await Task.WhenAll(manifest.Chains.Concat(batch.NewChains).Select(chain => ChangeAsync(chain, batch.ChangeOf(chain.Id))));
+        var byEnd = chains.ToLookup(chain => batch.ChangeOf(chain.Id).HasEnded);
+        var (points, periods) = (manifest.Points.Items.ToList(), manifest.Periods.Items.ToList());
+        foreach (var point in batch.Points)
+        {
+            if (points is [.., var first, var middle] && point.TimeMs - first.TimeMs <= IdleStepMs && HaveSameState(first, middle) && HaveSameState(middle, point))
+                points[^1] = point;
+            else
+                points.Add(point);
+            if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= Period.GapMaxMs)
+                periods[^1] = new Period(last.FromMs, point.TimeMs, point.Shards.Count);
+            else
+                periods.Add(new Period(point.TimeMs, point.TimeMs, point.Shards.Count));
+        }
+
+        return manifest with
+        {
+            Points = await pages.BuildAsync(backup.Index, ListKinds.Points, manifest.Points.Pages, [.. points]),
+            Periods = await pages.BuildAsync(backup.Index, ListKinds.Periods, manifest.Periods.Pages, [.. periods]),
+            Chains = [.. byEnd[false]],
+            EndedChains = await pages.BuildAsync(backup.Index, ListKinds.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
+        };
+    }
+
+    /// <summary>Drops what no time from <paramref name="keepFromMs"/> on needs. That time itself needs the last point before it.</summary>
+    public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
+    {
+        if (await pages.Reader.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
+            return manifest;
+
+        // Nothing is unused if a damaged page ends this half way.
+        var dropped = new Leftovers();
+        manifest = manifest with
+        {
+            EndedChains = await pages.DropAsync(backup.Index, ListKinds.Chains, manifest.EndedChains, DropChain, long.MinValue, dropped),
+            Points = await pages.DropAsync(backup.Index, ListKinds.Points, manifest.Points, point => point.TimeMs < oldestMs, oldestMs, dropped),
+            Periods = await pages.DropAsync(backup.Index, ListKinds.Periods, manifest.Periods, period => period.ToMs < oldestMs, oldestMs, dropped),
+        };
+        _unused.Files.AddRange(dropped.Files);
+        _unused.Folders.AddRange(dropped.Folders);
+        return manifest;
+
+        bool DropChain(StoredChain chain)
+        {
+            if (chain.LastPointMs >= oldestMs)
+                return false;
+            dropped.Folders.Add(ArchiveNames.FolderOf(chain.Id));
+            return true;
+        }
+    }
+
+    private static bool HaveSameState(RestorePoint a, RestorePoint b) => a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
+
+    private async Task<StoredChain> ChangeAsync(StoredChain chain, ChainChange change)
+    {
+        var folder = ArchiveNames.FolderOf(chain.Id);
+        chain = chain with
+        {
+            Log = change.Segments.Count == 0 ? chain.Log : await ExtendLogAsync(folder, chain, change.Segments),
+            Events = change.Events.Count == 0 ? chain.Events : await pages.BuildAsync(folder, ListKinds.Events, chain.Events.Pages, [.. chain.Events.Items, .. change.Events]),
+            End = change.End ?? chain.End,
+            Replaces = change.Replaces ?? chain.Replaces,
+            FirstPointMs = chain.FirstPointMs ?? change.FirstPointMs,
+            LastPointMs = change.LastPointMs ?? chain.LastPointMs,
+        };
+        if (!change.HasEnded)
+            return chain;
+        _smallSegments.Remove(chain.Id);
+        return chain with { Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log), Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events) };
+    }
+
+    private async Task<PagedList<Segment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
+    {
+        var (segments, offset) = (chain.Log.Items.ToList(), chain.End.Offset);
+        if (_smallSegments.Remove(chain.Id, out var small) && buffers[0].Length < SmallSegmentBytes)
+        {
+            offset = segments[^1].Offset;
+            _unused.Files.Add($"{folder}/{segments[^1].File.Name}");
+            segments.RemoveAt(segments.Count - 1);
+            small.Append(buffers[0].Memory.Span);
+            buffers[0].Release();
+            buffers[0] = small;
+        }
+
+        foreach (var file in await StoreTasks.MapAsync(buffers, buffer => pages.WriteFileAsync(folder, ".resp", buffer.Memory)))
+        {
+            segments.Add(new Segment(offset, file));
+            offset += file.Bytes;
+        }
+
+        foreach (var buffer in buffers)
+        {
+            if (backup.IsContinuous && buffer == buffers[^1] && buffer.Length < SmallSegmentBytes)
+                _smallSegments[chain.Id] = buffer;
+            else
+                buffer.Release();
+        }
+
+        return await pages.BuildAsync(folder, ListKinds.Segments, chain.Log.Pages, [.. segments]);
+    }
+}

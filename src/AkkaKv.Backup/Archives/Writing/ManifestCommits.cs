@@ -1,0 +1,75 @@
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>Decides which process may write a backup: only one can create the manifest with the next number. A new follower fences the old one by doing so.</summary>
+internal static class ManifestCommits
+{
+    private const int TakeoverAttempts = 5;
+
+    /// <summary>Begins a run, and returns its backup with the manifest on which it builds.</summary>
+    public static async Task<BackupFolder> BeginAsync(ArchiveFiles files, ArchiveOptions options, CancellationToken stop)
+    {
+        foreach (var other in await BackupFolder.LoadAllAsync(files, stop))
+            RefuseOtherCluster(files, other.Manifest, options);
+        var writer = files.Loop.Machine.Random.NextHex(8);
+        if (options.IsContinuous)
+            return await TakeOverAsync(files, options, writer, stop);
+        var name = ArchiveNames.Single(files.Loop.Machine.Clock.UtcNow, writer);
+        await files.TryCreateAsync($"{name}/{ArchiveNames.Unfinished}", default, stop);
+        return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
+    }
+
+    /// <summary>Makes a manifest the newest one, and deletes the older ones. Returns false if the backup is no longer ours.</summary>
+    public static async Task<bool> TryCommitAsync(ArchiveFiles files, BackupFolder backup, Manifest manifest, bool writesSpare, CancellationToken stop)
+    {
+        var name = ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence);
+        var bytes = await files.Loop.OffloadAsync(() => ManifestJson.Write(manifest));
+        if (!await files.TryCreateAsync(name, bytes, stop))
+            return false;
+
+        // The name is also free if another follower has used it and has gone on since.
+        var entries = await files.ListAsync(backup.Name, stop);
+        var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
+        var predecessor = manifest.Sequence > 1 ? Path.GetFileName(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence - 1)) : ArchiveNames.Unfinished;
+        var isDeleted = backup.IsContinuous
+            ? manifest.Sequence > 1 && !entries.Files.Any(file => file == predecessor || ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix) is not null)
+            : entries.Files.Contains(ArchiveNames.Deleting) || !entries.Files.Contains(predecessor);
+        if (isOvertaken || isDeleted)
+        {
+            await files.DeleteAsync([name], stop);
+            return false;
+        }
+
+        if (writesSpare)
+            await files.TryCreateAsync(ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence), bytes, stop);
+        await files.DeleteAsync([.. Leftovers.Beside(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);
+        backup.Manifest = manifest;
+        return true;
+    }
+
+    private static async Task<BackupFolder> TakeOverAsync(ArchiveFiles files, ArchiveOptions options, string writer, CancellationToken stop)
+    {
+        var backup = new BackupFolder(files, ArchiveNames.Follower);
+        for (var attempt = 0; attempt < TakeoverAttempts; attempt++)
+        {
+            await backup.LoadAsync(stop);
+            if (backup.Damage is { } damage)
+                throw new BackupException(Failure.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
+            var last = backup.Manifest;
+            RefuseOtherCluster(files, last, options);
+            var next = last with { Sequence = last.Sequence + 1, Run = last.Run + 1, Writer = writer, ClusterId = options.ClusterId == "" ? last.ClusterId : options.ClusterId };
+            if (await TryCommitAsync(files, backup, next, writesSpare: true, stop))
+                return backup;
+        }
+
+        throw new BackupException(Failure.InUse, $"Another follower is writing to {files.Store.Location}. Stop it, or use another archive.");
+    }
+
+    private static void RefuseOtherCluster(ArchiveFiles files, Manifest manifest, ArchiveOptions options)
+    {
+        if (options.ClusterId != "" && manifest.ClusterId != "" && manifest.ClusterId != options.ClusterId)
+            throw new BackupException(Failure.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source is the cluster {options.ClusterId}. Use another archive.");
+    }
+}

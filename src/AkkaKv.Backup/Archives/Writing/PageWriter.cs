@@ -1,0 +1,75 @@
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>Names and writes the files of one run, and makes changed copies of <see cref="PagedList{T}"/>s.</summary>
+internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken stop)
+{
+    private const int LinksPerPage = 16;
+
+    /// <summary>The newest items stay in the manifest, where they can still be replaced.</summary>
+    private const int KeptItems = 2;
+
+    private long _lastNumber;
+
+    public PageReader Reader { get; } = new(files);
+
+    public string NextSerial() => ArchiveNames.Serial(run, ++_lastNumber);
+
+    public async Task<StoredFile> WriteFileAsync(string folder, string extension, ReadOnlyMemory<byte> bytes)
+    {
+        var name = NextSerial() + extension;
+        var sha256 = await files.Loop.OffloadAsync(() => ManifestJson.Hash(bytes.Span));
+        return await files.TryCreateAsync($"{folder}/{name}", bytes, stop)
+            ? new StoredFile(name, bytes.Length, sha256)
+            : throw new BackupException(Failure.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
+    }
+
+    /// <summary>Makes a list of pages and the items behind them, and moves what is too much into new pages.</summary>
+    public async Task<PagedList<T>> BuildAsync<T>(string folder, ListKind<T> kind, PageLink[] pages, T[] items)
+    {
+        var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
+        foreach (var link in await StoreTasks.MapAsync(items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new PagedList<T>([], chunk))))
+        {
+            pages = [.. pages, link];
+            while (pages.Length >= LinksPerPage && pages[^LinksPerPage].Level == pages[^1].Level)
+                pages = [.. pages[..^LinksPerPage], await WritePageAsync(folder, kind, new PagedList<T>(pages[^LinksPerPage..], []))];
+        }
+
+        return new PagedList<T>(pages, items[paged..]);
+    }
+
+    /// <summary>Shrinks a list that will not grow any more to one link.</summary>
+    public async Task<PagedList<T>> CloseAsync<T>(string folder, ListKind<T> kind, PagedList<T> list) =>
+        list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
+
+    /// <summary>Removes items from the front for as long as <paramref name="drops"/> says so. Pages whose keys are all below <paramref name="unreadBelow"/> go without being read.</summary>
+    public async Task<PagedList<T>> DropAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, Leftovers unused)
+    {
+        foreach (var (i, link) in list.Pages.Index())
+        {
+            var rest = new PagedList<T>([], []);
+            if (link.Level > 0 || link.Max >= unreadBelow)
+            {
+                var page = await Reader.ReadAsync(folder, kind, link, stop);
+                rest = await DropAsync(folder, kind, page, drops, unreadBelow, unused);
+                if (rest == page)
+                    return i == 0 ? list : list with { Pages = list.Pages[i..] };
+            }
+
+            unused.Files.Add($"{folder}/{link.File.Name}");
+            if (rest is not { Pages: [], Items: [] })
+                return list with { Pages = [await WritePageAsync(folder, kind, rest), .. list.Pages[(i + 1)..]] };
+        }
+
+        T[] items = [.. list.Items.SkipWhile(drops)];
+        return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new PagedList<T>([], items);
+    }
+
+    private async Task<PageLink> WritePageAsync<T>(string folder, ListKind<T> kind, PagedList<T> page)
+    {
+        var keys = page.Pages.Select(link => (link.Min, link.Max)).Concat(page.Items.Select(kind.Keys)).ToList();
+        var file = await WriteFileAsync(folder, ".json", await files.Loop.OffloadAsync(() => ManifestJson.Write(page)));
+        return new PageLink(file, page.Pages.Max(link => (int?)link.Level + 1) ?? 0, keys.Min(key => key.Min), keys.Max(key => key.Max));
+    }
+}

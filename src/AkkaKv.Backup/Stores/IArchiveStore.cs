@@ -1,0 +1,57 @@
+namespace AkkaKv.Backup.Stores;
+
+/// <summary>The place of an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.</summary>
+/// <remarks>Each call is one attempt, fails with a <see cref="BackupException"/>, and may be repeated.</remarks>
+internal interface IArchiveStore
+{
+    /// <summary>The path or URL, for messages.</summary>
+    string Location { get; }
+
+    /// <summary>What is directly in a folder; "" is the top. A missing folder is empty.</summary>
+    Task<FolderEntries> ListAsync(string folder, CancellationToken stop);
+
+    /// <summary>Returns false if the name is taken.</summary>
+    Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop);
+
+    /// <summary>Begins a file of any size, whose name no other writer uses.</summary>
+    IUpload BeginUpload(string name);
+
+    /// <summary>Returns null if the file is missing.</summary>
+    Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop);
+
+    /// <summary>Deletes those of the files that exist, in any order.</summary>
+    Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop);
+
+    /// <summary>Deletes everything below a folder, in any order.</summary>
+    Task DeleteFolderAsync(string folder, CancellationToken stop);
+}
+
+/// <summary>Names without their folder, in ordinal order.</summary>
+internal sealed record FolderEntries(IReadOnlyList<string> Files, IReadOnlyList<string> Folders);
+
+/// <summary>A file that is written in parts, one call at a time.</summary>
+internal interface IUpload
+{
+    /// <summary>Whether a failure has lost earlier parts, so that repeating the call cannot help.</summary>
+    bool IsLost { get; }
+
+    /// <summary>The size that a part must have, unless it is the last. The first has the index 0.</summary>
+    int SizeOfPart(int index);
+
+    Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop);
+
+    Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop);
+
+    /// <summary>Frees the parts if it can. It never fails.</summary>
+    Task AbortAsync();
+}
+
+/// <summary>A file that is being read.</summary>
+internal interface IDownload : IDisposable
+{
+    /// <summary>The size of the whole file.</summary>
+    long Length { get; }
+
+    /// <summary>Returns 0 at the end of the file.</summary>
+    Task<int> ReadAsync(Memory<byte> buffer, CancellationToken stop);
+}
