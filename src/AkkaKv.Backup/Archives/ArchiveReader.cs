@@ -59,7 +59,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             _events[chainId] = events;
         }
 
-        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces, events.All);
+        return new Chain(chain.Id, chain.Shard, chain.BaseOffset, chain.Base.Bytes, chain.End, chain.Replaces, events.All) { FirstPointMs = chain.FirstPointMs };
     });
 
     public string NameOfBase(string chainId) => files.PathOf($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");

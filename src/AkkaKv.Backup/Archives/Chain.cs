@@ -8,7 +8,11 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="End">Where the log ends.</param>
 /// <param name="Replaces">An older chain of the same history, whose log reaches <paramref name="BaseOffset"/>: equal offsets mean equal data in both. Null: none is known.</param>
 /// <param name="Events">The log's commands about whole databases, by offset.</param>
-internal sealed record Chain(string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events);
+internal sealed record Chain(string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
+{
+    /// <summary>The time of the first point that names it, if any.</summary>
+    public long? FirstPointMs { get; init; }
+}
 
 /// <summary>A place between two commands of a replication stream.</summary>
 /// <param name="ReplicationId">The id with which PSYNC continues there.</param>

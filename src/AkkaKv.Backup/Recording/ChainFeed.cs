@@ -53,7 +53,8 @@ internal sealed class ChainFeed(RecordingRun run, string shard, CancellationToke
 
     public void Adopt(Chain chain)
     {
-        Log = new ChainLog(chain, run.Loop.NowMs) { ReachedMs = _lastPointBeforeMs };
+        var ageMs = Math.Max(0, (run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds() - chain.FirstPointMs) ?? 0);
+        Log = new ChainLog(chain, run.Loop.NowMs - ageMs) { ReachedMs = _lastPointBeforeMs };
         if (_closed.IsCancellationRequested)
             EndChain();
     }

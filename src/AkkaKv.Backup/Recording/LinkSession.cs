@@ -64,7 +64,7 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
             run.Watch(ReceiveAsync(_connection, _stream, dropped));
             await AppendAsync(_stream, feed.Log!, dropped);
         }
-        catch (BackupException e) when (e.IsTransient || (_stream is null && run.MayRetry(e)))
+        catch (BackupException e) when (MayRetry(e))
         {
             Drop(e.Message);
         }
@@ -84,6 +84,9 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
         _dropped.Cancel();
         _dropped.Dispose();
     }
+
+    /// <summary>The writer of a single backup has done its own retries when it throws.</summary>
+    private bool MayRetry(BackupException failure) => _stream is null ? run.MayRetry(failure) : failure.IsTransient && (run.IsContinuous || _storingSince is null);
 
     /// <summary>A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.</summary>
     private async Task StoreBaseAsync(ObserverLink link, PendingStream stream, StreamPosition start, CancellationToken dropped)

@@ -46,6 +46,8 @@ internal sealed class PointQueue(RecordingRun run, LayoutWatch cluster)
             return;
 
         ShardPosition[] positions = [.. owners.Select(owner => new ShardPosition(owner.Shard.Feed.Log!.Id, owner.Checkpoint.Offset, owner.Checkpoint.Slots))];
+        if (!cluster.Assigned.IsAll)
+            run.Warn("Slots", "some slots are assigned to no master, so keys in them are not recorded");
         var point = new RestorePoint(timeMs, positions, isOrdered, owners[0].Checkpoint.Users);
         run.Writer.AddPoint(point);
         if (run.LastPoint is null && run.IsContinuous)

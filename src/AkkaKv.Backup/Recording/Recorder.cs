@@ -83,9 +83,10 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
+    /// <summary>A run that ended during a rebase has left two chains of one shard. The one that points name goes on.</summary>
     private void Resume()
     {
-        foreach (var chain in writer.Resumable.Reverse().ToList())
+        foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
         {
             if (_shards.Find(shard => shard.Name == chain.Shard) is { Feed.Log: null } owner)
                 owner.Feed.Adopt(chain);

@@ -1,0 +1,81 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>The commands "backup create" and "backup follow".</summary>
+internal static class BackupJob
+{
+    private const long LastFlushMaxMs = 5_000;
+
+    public static Task<BackupReport> CreateAsync(ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
+        CreateAsync(loop, access, store, recorderOptions, new ArchiveOptions(), progress, stop);
+
+    /// <summary>Stores one restore point, with bases of its own.</summary>
+    public static async Task<BackupReport> CreateAsync(
+        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
+    {
+        var finder = new ClusterFinder(loop, access);
+        var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, Recorder.PatienceMs, stop);
+        var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = false, ClusterId = layout.ClusterId }, stop);
+        try
+        {
+            var point = await new Recorder(loop, finder, access, writer, recorderOptions, progress).RecordOnceAsync(stop);
+            progress.TotalBytes = progress.DoneBytes;
+            await writer.FlushAsync(stop);
+            progress.CompleteUntilMs = point.TimeMs;
+            return new BackupReport(point.TimeMs, point.Shards.Count, point.Users.Count, point.IsOrdered, progress.DoneBytes, writer.StoredBytes);
+        }
+        finally
+        {
+            await writer.CloseAsync();
+        }
+    }
+
+    public static Task FollowAsync(ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop) =>
+        FollowAsync(loop, access, store, recorderOptions, archiveOptions, progress, _ => { }, stop);
+
+    /// <summary>Stores points until it is stopped. <paramref name="opened"/> gets the writer, whose counters are metrics.</summary>
+    public static async Task FollowAsync(
+        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, Action<ArchiveWriter> opened, CancellationToken stop)
+    {
+        var finder = new ClusterFinder(loop, access);
+        var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
+        var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
+
+        // A chain is deleted as a whole, so data outlive the retention period by up to the life of a chain.
+        var options = recorderOptions with { RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2), LastPointMs = writer.LastStored?.TimeMs ?? 0 };
+        try
+        {
+            opened(writer);
+            var following = new Recorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
+            while (!following.IsCompleted)
+            {
+                progress.CompleteUntilMs = writer.LastStored?.TimeMs;
+                await Task.WhenAny(following, writer.Stored.WaitAsync(CancellationToken.None));
+            }
+
+            if (stop.IsCancellationRequested)
+                await FlushBrieflyAsync(loop, writer);
+            progress.CompleteUntilMs = writer.LastStored?.TimeMs;
+            await following;
+        }
+        finally
+        {
+            await writer.CloseAsync();
+        }
+    }
+
+    private static async Task FlushBrieflyAsync(ToolLoop loop, ArchiveWriter writer)
+    {
+        using var patience = new CancellationTokenSource();
+        var flushing = writer.FlushAsync(patience.Token);
+        var first = await Task.WhenAny(flushing, loop.DelayAsync(LastFlushMaxMs, patience.Token));
+        patience.Cancel();
+        if (first == flushing)
+            await flushing;
+        else
+            loop.Log.Warning("The store has not taken the last restore points within {0} s. The next run continues from the last stored one", LastFlushMaxMs / 1000);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>An archive in memory that fails the recorder when it breaks the contract of <see cref="IArchiveWriter"/>.</summary>
+internal sealed class CheckingWriter : IArchiveWriter
+{
+    public ToolLoop? Loop { get; set; }
+
+    public List<RecordedChain> Chains { get; } = [];
+
+    public List<RestorePoint> Points { get; } = [];
+
+    public IReadOnlyList<Chain> Resumable => [.. Chains.Where(chain => chain.IsOpen).Select(chain => chain.Facts)];
+
+    public bool IsFull { get; set; }
+
+    /// <summary>Writes of bases wait while this is set.</summary>
+    public bool IsStalled { get; set; }
+
+    public IBaseWriter BeginBase(string shard, string replicationId, long offset)
+    {
+        Chains.Add(new RecordedChain(this, new Chain($"{Chains.Count}", shard, offset, 0, new StreamPosition(replicationId, offset, 0), null, [])));
+        return Chains[^1];
+    }
+
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events)
+    {
+        var chain = FindOpen(chainId);
+        Assert.False(IsFull);
+        Assert.Equal(chain.Facts.End.Offset + commands.Length, end.Offset);
+        chain.Log.Append(Encoding.Latin1.GetString(commands));
+        chain.Facts = chain.Facts with { End = end, Events = [.. chain.Facts.Events, .. events] };
+    }
+
+    public void MarkReplacement(string chainId, string formerChainId)
+    {
+        var (next, former) = (FindOpen(chainId), FindOpen(formerChainId).Facts);
+        Assert.InRange(next.Facts.BaseOffset, former.BaseOffset, former.End.Offset);
+        next.Facts = next.Facts with { Replaces = formerChainId };
+    }
+
+    public void AddPoint(RestorePoint point)
+    {
+        Assert.True(Points.Count == 0 || Points[^1].TimeMs < point.TimeMs);
+        Assert.True(new SlotSet(point.Shards.SelectMany(shard => shard.Slots.Ranges)).IsAll);
+        Assert.Equal(SlotSet.All.Count, point.Shards.Sum(shard => shard.Slots.Count));
+        foreach (var shard in point.Shards)
+            Assert.InRange(shard.Offset, FindOpen(shard.ChainId).Facts.BaseOffset, FindOpen(shard.ChainId).Facts.End.Offset);
+        Points.Add(point);
+    }
+
+    public void EndChain(string chainId) => FindOpen(chainId).IsOpen = false;
+
+    public Task FlushAsync(CancellationToken stop) => Task.CompletedTask;
+
+    /// <summary>How often the logs have a text up to a point.</summary>
+    public int Count(RestorePoint point, string text) => point.Shards.Sum(shard =>
+    {
+        var chain = Chains.Single(known => known.ChainId == shard.ChainId);
+        return chain.Log.ToString(0, (int)(shard.Offset - chain.Facts.BaseOffset)).AsSpan().Count(text);
+    });
+
+    public bool HasLogged(string text) => Chains.Exists(chain => chain.Log.ToString().Contains(text, StringComparison.Ordinal));
+
+    private RecordedChain FindOpen(string chainId) => Chains.Single(chain => chain.ChainId == chainId && chain.IsOpen);
+
+    public sealed class RecordedChain(CheckingWriter archive, Chain facts) : IBaseWriter
+    {
+        public Chain Facts { get; set; } = facts;
+
+        public StringBuilder Log { get; } = new();
+
+        /// <summary>Its base is complete, and it has not been ended.</summary>
+        public bool IsOpen { get; set; }
+
+        public string ChainId => Facts.Id;
+
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
+        {
+            while (archive.IsStalled)
+                await archive.Loop!.DelayAsync(100, stop);
+            Facts = Facts with { BaseBytes = Facts.BaseBytes + bytes.Length };
+        }
+
+        public Task CompleteAsync(CancellationToken stop)
+        {
+            IsOpen = true;
+            return Task.CompletedTask;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>A scripted test of a recorder that writes into memory.</summary>
+public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output)
+{
+    /// <summary>Key "b" belongs to the first, and "a" to the second.</summary>
+    private protected static readonly ClusterOptions TwoMasters = Sharded(2) with { NodesPerShard = 1, Sentinels = 1, HasQuorum = false };
+
+    private ToolProcess? _follower;
+
+    private protected CheckingWriter Archive { get; } = new();
+
+    private protected ToolProcess StartFollowing(RecorderOptions? options = null) =>
+        _follower = Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).FollowAsync(stop));
+
+    /// <summary>Returns after the first point.</summary>
+    private protected ToolProcess Follow(RecorderOptions? options = null)
+    {
+        var follower = StartFollowing(options);
+        AwaitPoint();
+        return follower;
+    }
+
+    private protected ToolProcess<RestorePoint> StartOnce(RecorderOptions? options = null) =>
+        Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).RecordOnceAsync(stop));
+
+    /// <summary>The first point that must have every write acknowledged so far.</summary>
+    private protected RestorePoint AwaitPoint()
+    {
+        var nowMs = Tool.UnixMs;
+        Await("a restore point", () => _follower!.HasEnded || Archive.Points.LastOrDefault()?.TimeMs > nowMs);
+        Assert.False(_follower!.HasEnded, _follower.Thrown?.ToString());
+        return Archive.Points.First(point => point.TimeMs > nowMs);
+    }
+
+    /// <summary>Delays the requests on the tools' future connections to a node.</summary>
+    private protected void DelayRequests(Host node, long delayMs) => World.Fabric.Opened += client =>
+    {
+        if (client.Peer.Host == node.Address && Tool.Running.Any(tool => tool.Address == client.Host))
+            client.ExtraDelayUs = delayMs * 1_000;
+    };
+
+    private protected Recorder CreateRecorder(ToolLoop loop, ServerAccess access, RecorderOptions? options = null)
+    {
+        Archive.Loop = loop;
+        return new Recorder(loop, new ClusterFinder(loop, access), access, Archive, options ?? new(), new JobProgress());
+    }
+}
