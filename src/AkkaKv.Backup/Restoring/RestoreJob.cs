@@ -1,0 +1,102 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Backup.Stores;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>Restores an archive or plain files into a cluster. Everything is read and checked before the first write, and the target bears a mark until the last.</summary>
+internal static class RestoreJob
+{
+    private const string JobName = "restore";
+
+    public static async Task<RestoreReport> FromArchiveAsync(ToolLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    {
+        var archive = await ArchiveReader.OpenAsync(loop, store, stop);
+        var choice = new PointChoice(archive, options.AtMs);
+        var point = await choice.ChooseAsync(stop);
+        using var cluster = await OpenAsync(loop, access, options, stop);
+        var replayer = new Replayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
+        var report = await RunAsync(new ArchiveSource(loop, archive, point, replayer, progress), cluster, options, progress, stop);
+        return report with { EndsBeforeFlush = choice.EndsBeforeFlush, Warnings = [.. choice.Warnings, .. report.Warnings] };
+    }
+
+    public static async Task<RestoreReport> FromFilesAsync(ToolLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    {
+        if (paths.Count == 0)
+            throw new BackupException(Failure.Usage, "Name an archive or at least one RDB file");
+        if (options.AtMs is not null)
+            throw new BackupException(Failure.Usage, "An RDB file holds only one moment. Leave out --at, or restore from an archive");
+        using var cluster = await OpenAsync(loop, access, options, stop);
+        using var source = new FileSource(loop, paths, Limit(cluster, options), options, progress);
+        return await RunAsync(source, cluster, options, progress, stop);
+    }
+
+    private static Task<ClusterTarget> OpenAsync(ToolLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
+        ClusterTarget.OpenAsync(loop, access, new TargetOptions { Job = JobName, Description = ScopeOf(options) + options.Description, PatienceMs = options.PatienceMs }, stop);
+
+    private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new MatchingTarget(cluster, glob) : cluster;
+
+    /// <summary>The beginning of the mark's description. It tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long quote is cut.</summary>
+    private static string ScopeOf(RestoreOptions options) =>
+        options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => NewerKey.Quote(piece)))} from " : "all keys from ";
+
+    private static bool IsRepeated(TargetState state, RestoreOptions options) =>
+        state.Mark is { Job: JobName } mark && mark.Description.StartsWith(ScopeOf(options), StringComparison.Ordinal);
+
+    private static async Task<RestoreReport> RunAsync(IRestoreSource source, ClusterTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    {
+        var report = await source.CheckAsync((await AdmitAsync(cluster, options, stop)).Databases, stop);
+
+        // Clients may have written while the files were checked.
+        var state = await AdmitAsync(cluster, options, stop);
+        var users = new UserRestore(options.Match is null ? source.Users : [], state, options.Replaces);
+        var warnings = report.Warnings.ToList();
+        if (options.Match is not null && state.Mark is { } mark && !IsRepeated(state, options))
+            warnings.Add($"The target had an unfinished {mark.Job} ({mark.Description}). Keys that do not match may still be incomplete.");
+        report = report with
+        {
+            IsDryRun = options.IsDryRun,
+            TargetShards = state.Shards,
+            KeysBefore = state.Keys,
+            Libraries = options.Match is null ? report.Libraries : 0,
+            Users = users.Restored,
+            SkippedUsers = users.Skipped,
+            Warnings = warnings,
+        };
+        if (options.IsDryRun)
+            return report;
+
+        await cluster.BeginAsync(stop);
+        var target = Limit(cluster, options);
+        var isEmpty = !options.Replaces && state.Mark is null;
+        for (var slots = SlotSet.All; !slots.IsEmpty; slots = await target.CommitAsync(stop))
+        {
+            progress.Begin("clearing");
+            if (!isEmpty)
+                await target.ClearAsync(slots, null, stop);
+            isEmpty = false;
+            progress.Begin("restoring", report.Bytes);
+            await source.WriteAsync(slots, stop);
+            await users.ApplyAsync(target, stop);
+        }
+
+        var keys = (await cluster.InspectAsync(stop)).Keys;
+        await cluster.FinishAsync(stop);
+        progress.CompleteUntilMs = report.TimeMs;
+        return report with { Keys = keys, Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings };
+    }
+
+    private static async Task<TargetState> AdmitAsync(ClusterTarget cluster, RestoreOptions options, CancellationToken stop)
+    {
+        var state = await cluster.InspectAsync(stop);
+        if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })
+            return state;
+        var removed = options.Match is null ? "all its keys" : "its matching keys";
+        throw new BackupException(Failure.InUse, state.Mark is { } mark
+            ? $"The target has an unfinished {mark.Job} ({mark.Description}). Run that again, or add --replace to remove {removed}"
+            : $"The target is not empty (keys: {state.Keys}). Restore into an empty cluster, or add --replace to remove {removed}");
+    }
+}
