@@ -12,6 +12,9 @@ namespace AkkaKv.Backup.Targets;
 /// </summary>
 internal sealed class CrossShardCommand
 {
+    /// <summary>Unlike a slow write, a slow DUMP starts from nothing at each attempt.</summary>
+    private const long ReadSilenceMaxMs = 30_000;
+
     private readonly TargetMasters _masters;
     private readonly int _database;
     private readonly string _name;
@@ -100,8 +103,11 @@ internal sealed class CrossShardCommand
     private async Task<(byte[]? Value, long ExpireAtMs)> ReadAsync(byte[] key, Action<TargetShard, string> onError, CancellationToken stop)
     {
         var shard = _masters.OwnerOf(KeySlot.Of(key));
+        var usualSilenceMs = shard.Connection.SilenceMaxMs;
+        shard.Connection.SilenceMaxMs = ReadSilenceMaxMs;
         await shard.ReadAsync("SELECT", stop);
         var value = await shard.Connection.ReadAsync(stop);
+        shard.Connection.SilenceMaxMs = usualSilenceMs;
         if (value.IsError)
             onError(shard, value.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? value.Text : throw shard.Refusal(MovesElement ? "LINDEX" : "DUMP", value.Text));
         var expiry = await shard.ReadAsync("PEXPIRETIME", stop);

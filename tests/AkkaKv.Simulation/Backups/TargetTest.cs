@@ -1,0 +1,53 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>Drives a <see cref="ClusterTarget"/> for the first cluster call by call, so that faults can come in between.</summary>
+public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
+{
+    private protected static CancellationToken Never => CancellationToken.None;
+
+    private protected ToolProcess Process => field ??= Tool.Start((loop, stop) => new Signal(loop).WaitAsync(stop));
+
+    private protected Host Entry => EntryOf(World);
+
+    private protected static OwnedArguments Words(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)]);
+
+    private protected ClusterTarget Open(string job = "restore", long? patienceMs = null) =>
+        Do(() => ClusterTarget.OpenAsync(Process.Loop, AccessTo(World), new TargetOptions { Job = job, Description = "from a test", PatienceMs = patienceMs }, Never));
+
+    private protected ClusterTarget Begin(string job = "restore")
+    {
+        var target = Open(job);
+        Do(() => target.BeginAsync(Never));
+        return target;
+    }
+
+    private protected TargetState Inspect(ClusterTarget target) => Do(() => target.InspectAsync(Never));
+
+    /// <summary>Writes commands to database 0, and returns the lost slots.</summary>
+    private protected SlotSet Commit(ClusterTarget target, params string[] lines)
+    {
+        foreach (var line in lines)
+            target.Write(0, Words(line).View);
+        return Do(() => target.CommitAsync(Never));
+    }
+
+    private protected T Do<T>(Func<Task<T>> call)
+    {
+        var task = Process.Loop.RunAsync(call);
+        Await("the end of a call to the target", () => task.IsCompleted);
+        return task.GetAwaiter().GetResult();
+    }
+
+    private protected void Do(Func<Task> call) => Do(async () =>
+    {
+        await call();
+        return true;
+    });
+}
