@@ -30,11 +30,11 @@ internal static class ServerContent
     }
 
     /// <summary>A line for each key with its type and expiry, and one for each part of its value.</summary>
-    public static List<string> Read(int port)
+    public static List<string> Read(int port, int databases = Databases)
     {
         using var connection = new RawConnection(port);
         List<string> lines = [];
-        for (var database = 0; database < Databases; database++)
+        for (var database = 0; database < databases; database++)
         {
             connection.Ask("SELECT", $"{database}");
             foreach (var key in connection.Ask("KEYS", "*").Items)

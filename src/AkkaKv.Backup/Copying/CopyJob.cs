@@ -1,0 +1,164 @@
+using AkkaKv.Backup.Servers;
+using AkkaKv.Backup.Targets;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Copies a live cluster: a recorder follows the source into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays its points into the target.</summary>
+internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to, CopyOptions options, JobProgress progress)
+{
+    /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
+    private const long StopGraceMs = 7_000;
+
+    /// <summary>The recorder reads the users every two seconds, and a cutover must have those of its request.</summary>
+    private const long CutoverDelayMs = 2_200;
+    private const long PromotionPatienceMs = 30_000;
+    private const long RetryDelayMs = 1_000;
+
+    private readonly CopySide _source = new(loop, from, progress);
+    private readonly CopySide _target = new(loop, to, progress);
+    private long _cutoverAtMs = long.MaxValue;
+    private SourcePause? _pause;
+
+    public static Task PromoteAsync(ToolLoop loop, ServerAccess to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
+
+    /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="Failure.InUse"/>.</summary>
+    public static async Task PromoteAsync(ToolLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
+    {
+        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
+        var mark = (await target.InspectAsync(stop)).Mark;
+        if (mark is null)
+        {
+            loop.Log.Warning("{0} has no marks of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);
+        }
+        else if (mark is not { Job: Standby.Job, IsComplete: true })
+        {
+            var problem = $"The target may lack keys: its {mark.Job} from {mark.Description} is in the middle of a load.";
+            if (!acceptsIncomplete)
+                throw new BackupException(Failure.InUse, $"{problem} Let that finish, or add --force to use the target as it is.");
+            loop.Log.Warning("{0}", problem);
+        }
+
+        await target.FinishAsync(stop);
+    }
+
+    /// <summary>Cuts over as soon as the target has caught up. Safe from any thread.</summary>
+    public void RequestCutover() => loop.Post(() => _cutoverAtMs = Math.Min(_cutoverAtMs, loop.NowMs + (progress.Phase == "starting" ? 0 : CutoverDelayMs)));
+
+    /// <summary>Runs until the cutover or a stop. Both return a report.</summary>
+    public async Task<CopyReport> RunAsync(CancellationToken stop)
+    {
+        using var abort = new CancellationTokenSource();
+        IDisposable? grace = null;
+        var hasEnded = false;
+        using var stopping = stop.Register(BeginGrace);
+        try
+        {
+            return await CopyAsync(BeginGrace, stop, abort.Token);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return new CopyReport(IsCutOver: false, Keys: 0, Digest: "", progress.CompleteUntilMs, PausedUntilMs: null, PausedForMs: 0);
+        }
+        finally
+        {
+            hasEnded = true;
+            grace?.Dispose();
+        }
+
+        void BeginGrace() => grace ??= loop.Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(StopGraceMs), () => loop.Post(() =>
+        {
+            if (!hasEnded)
+                abort.Cancel();
+        }));
+    }
+
+    /// <summary>Call after the report is shown. If sentinels would take the paused source for dead, it prevents that until the pause ends or it is stopped.</summary>
+    public async Task GuardPauseAsync(CancellationToken stop)
+    {
+        using var pause = _pause;
+        _pause = null;
+        if (pause is not null)
+            await pause.GuardAsync(stop);
+    }
+
+    private async Task<CopyReport> CopyAsync(Action beginGrace, CancellationToken stop, CancellationToken abort)
+    {
+        var sourceName = await IdentifySourceAsync(stop);
+        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = sourceName }, stop);
+        var standby = new Standby(loop, target, sourceName, options.Replaces, progress);
+        var suspendedAt = await standby.AdmitAsync(stop);
+        using var directory = await WorkDirectory.LockAsync(loop, options.WorkDirectory);
+        try
+        {
+            var report = await FollowAsync(directory, standby, suspendedAt, stop, abort);
+            await WarnOfFailureAsync(directory.DeleteArchiveAsync(), "The work directory was not cleaned up");
+            return report;
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            beginGrace();
+            await WarnOfFailureAsync(standby.SuspendAsync(abort), "The position was not saved, so the next run will copy everything again");
+            throw;
+        }
+    }
+
+    private async Task<CopyReport> FollowAsync(WorkDirectory directory, Standby standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
+    {
+        for (var mayRetryDamage = true; ; suspendedAt = null)
+        {
+            var steps = standby.Steps;
+            try
+            {
+                if (suspendedAt is null)
+                    await directory.DeleteArchiveAsync();
+                await using var work = await WorkArchive.OpenAsync(loop, directory, stop);
+                standby.Attach(work.Reader, suspendedAt is null ? null : await work.FindAsync(suspendedAt, stop));
+                work.Record(_source);
+                (var report, _pause) = await new CopySession(loop, _source, _target, work, standby, options, progress).RunAsync(() => loop.NowMs >= _cutoverAtMs, stop, abort);
+                return report;
+            }
+            catch (BackupException e) when (e.IsTransient || (e.Failure == Failure.Damaged && (mayRetryDamage || standby.Steps > steps)))
+            {
+                // Damage that comes again before any point is applied would come for ever.
+                mayRetryDamage = e.IsTransient;
+                loop.Log.Warning("Copying everything again. {0}", e.Message);
+            }
+
+            await loop.DelayAsync(RetryDelayMs, stop);
+        }
+    }
+
+    /// <summary>Refuses a copy of a cluster into itself, and returns the source's name for the marks.</summary>
+    private async Task<string> IdentifySourceAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var (source, target) = (await _source.FindFirstAsync(stop), await _target.FindFirstAsync(stop));
+            try
+            {
+                var hasId = source.ClusterId.Length > 0;
+                if ((hasId && source.ClusterId == target.ClusterId) || (await _source.ReadReplicationIdsAsync(stop)).Intersect(await _target.ReadReplicationIdsAsync(stop)).Any())
+                    throw new BackupException(Failure.Usage, $"{from.Address} and {to.Address} belong to the same cluster. Choose another target.");
+                return hasId ? $"cluster {source.ClusterId}" : $"{from.Address} {from.MasterName}".TrimEnd();
+            }
+            catch (BackupException e) when (e.IsTransient)
+            {
+                loop.Log.Warning("Waiting for all masters: {0}", e.Message);
+            }
+
+            await loop.DelayAsync(RetryDelayMs, stop);
+        }
+    }
+
+    private async Task WarnOfFailureAsync(Task step, string consequence)
+    {
+        try
+        {
+            await step;
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            loop.Log.Warning("{0}. {1}", consequence, e is BackupException ? e.Message : "The target has not answered in time.");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Platform;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Applies the points of one work archive until a cutover succeeds.</summary>
+internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide target, WorkArchive work, Standby standby, CopyOptions options, JobProgress progress)
+{
+    private const long WatchIntervalMs = 1_000;
+    private const long CaughtUpLagMs = 2_000;
+    private const long RetryDelayMaxMs = 30_000;
+    private const int NamedRangesMax = 20;
+
+    private readonly EmptySourceGuard _guard = new(loop, work.Reader, standby, target);
+    private long _retryDelayMs = 1_000;
+    private long _retryAtMs = long.MinValue;
+
+    /// <summary>The slots to rebuild once no chain of the compared point is in use any more.</summary>
+    private (SlotSet Slots, RestorePoint Compared)? _repair;
+    private bool _hasRepaired;
+
+    /// <summary>Returns the report, and the pause that outlasts the cutover. A stop takes effect between steps, and an abort within them.</summary>
+    public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
+    {
+        progress.Begin(standby.Applied is null ? "reading" : "resuming");
+        while (true)
+        {
+            if (await work.WaitAsync(point => point.TimeMs != standby.Applied?.TimeMs, WatchIntervalMs, stop) is not { } next)
+            {
+                if (standby.Applied is null)
+                    (progress.DoneBytes, progress.TotalBytes) = (work.Progress.DoneBytes, work.Progress.TotalBytes);
+                await standby.WatchAsync(abort);
+                continue;
+            }
+
+            if (!await TryApplyAsync(next, stop, abort) || loop.Machine.Clock.UnixMs() - next.TimeMs > CaughtUpLagMs)
+                continue;
+            if (progress.Phase != "following")
+                progress.Begin("following");
+            if (isCutoverDue() && _repair is null && loop.NowMs >= _retryAtMs && await TryCutOverAsync(stop, abort) is { } outcome)
+                return outcome;
+        }
+    }
+
+    private async Task<bool> TryApplyAsync(RestorePoint point, CancellationToken stop, CancellationToken abort)
+    {
+        try
+        {
+            await _guard.CheckAsync(point, stop);
+        }
+        catch (BackupException e) when (e.IsTransient)
+        {
+            loop.Log.Warning("Counting the target's keys again: {0}", e.Message);
+            await loop.DelayAsync(WatchIntervalMs, stop);
+            return false;
+        }
+
+        if (standby.Applied is null)
+        {
+            var chains = await Task.WhenAll(point.Shards.Select(shard => work.Reader.FindChainAsync(shard.ChainId, stop)));
+            progress.Begin("loading", chains.Sum(chain => chain.BaseBytes - chain.BaseOffset) + point.Shards.Sum(shard => shard.Offset));
+        }
+
+        await standby.AdvanceAsync(point, abort);
+        work.KeepFrom(point);
+        if (_repair is var (slots, compared) && !point.Shards.Any(shard => compared.Shards.Any(old => old.ChainId == shard.ChainId)))
+        {
+            await standby.RebuildAsync(slots, abort);
+            (_repair, _hasRepaired) = (null, true);
+        }
+
+        return true;
+    }
+
+    private async Task<(CopyReport, SourcePause)?> TryCutOverAsync(CancellationToken stop, CancellationToken abort)
+    {
+        var pause = new SourcePause(loop, source, () => progress.DoneBytes + source.Activity + target.Activity);
+        CopyReport? report = null;
+        try
+        {
+            report = await CutOverAsync(pause, stop, abort);
+        }
+        catch (Exception e) when (e is BackupException { IsTransient: true } || (e is OperationCanceledException && pause.Problem is not null))
+        {
+            loop.Log.Warning("The cutover will be tried again in {0} s, and the source takes writes until then. {1}", _retryDelayMs / 1000, (pause.Problem ?? e).Message);
+            (_retryAtMs, _retryDelayMs) = (loop.NowMs + _retryDelayMs, Math.Min(2 * _retryDelayMs, RetryDelayMaxMs));
+        }
+        finally
+        {
+            if (report is null)
+            {
+                await pause.EndAsync();
+                pause.Dispose();
+            }
+        }
+
+        return report is null ? null : (report, pause);
+    }
+
+    /// <summary>Returns null if a repair must come first.</summary>
+    private async Task<CopyReport?> CutOverAsync(SourcePause pause, CancellationToken stop, CancellationToken abort)
+    {
+        loop.Log.Info("Pausing the source's writes for the cutover.");
+        progress.Begin("pausing");
+        var startedAtMs = loop.NowMs;
+        await pause.BeginAsync(stop);
+        var (expected, found) = await new Cutover(loop, work, standby, pause, progress).CompareAsync(source, target, abort);
+        var different = found.SlotsDifferentFrom(expected);
+        if (!different.IsEmpty || !found.HasLibrariesOf(expected))
+        {
+            PlanRepair(different);
+            return null;
+        }
+
+        // From here on a stop would leave a released target beside a source that takes writes.
+        stop.ThrowIfCancellationRequested();
+        pause.IgnoresStop = true;
+        await standby.FinishAsync(abort);
+        var nowMs = loop.Machine.Clock.UnixMs();
+        try
+        {
+            await pause.EndAfterAsync(options.PauseMs);
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            throw new BackupException(
+                Failure.Different,
+                $"The data were equal, but the source's pause ended while the target was released, so the source may have newer writes. Copy again with --replace. {(pause.Problem ?? e).Message}");
+        }
+
+        return new CopyReport(IsCutOver: true, expected.Keys, expected.Text, progress.CompleteUntilMs, options.PauseMs > 0 ? nowMs + options.PauseMs : null, loop.NowMs - startedAtMs);
+    }
+
+    private void PlanRepair(SlotSet slots)
+    {
+        var what = slots.IsEmpty ? "their functions" : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
+        if (_hasRepaired)
+        {
+            var advice = slots.IsEmpty ? "Give all of the source's masters the same functions" : "Make sure that no client writes to the target";
+            throw new BackupException(Failure.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
+        }
+
+        loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);
+
+        // The rebuild of any slot sends the functions too.
+        _repair = (slots.IsEmpty ? new SlotSet([new SlotRange(0, 0)]) : slots, standby.Applied!);
+        work.RequestRebase();
+    }
+}

@@ -1,0 +1,78 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The steps of a cutover that need a paused source. A transient failure means that it may be tried again.</summary>
+internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, SourcePause pause, JobProgress progress)
+{
+    private const long PointWaitMaxMs = 5_000;
+
+    /// <summary>More than the heartbeats of any pause.</summary>
+    private const int IdleLogBytesMax = 1 << 20;
+
+    /// <summary>Applies the last writes, and returns digests of both sides that are still true when it returns.</summary>
+    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopySide source, CopySide target, CancellationToken abort)
+    {
+        var last = await TakePointAsync();
+        foreach (var shard in last.Shards)
+            await FindPathAsync(standby.Applied!, shard);
+        await standby.AdvanceAsync(last, abort);
+
+        progress.Begin("comparing");
+        var (nowMs, clears) = (loop.Machine.Clock.UnixMs(), standby.Clears);
+        var digests = await Task.WhenAll(source.DigestAsync(nowMs, pause.Lost), target.DigestAsync(nowMs, pause.Lost));
+
+        var after = await TakePointAsync();
+        foreach (var shard in after.Shards)
+            await RequireIdleAsync(await FindPathAsync(last, shard));
+        await standby.ProbeAsync(abort);
+        await standby.AdvanceAsync(after, abort);
+        if (standby.Clears != clears)
+            throw Disturbed("The target has lost data during the comparison");
+        await pause.ReadOffsetsAsync();
+        return (digests[0], digests[1]);
+    }
+
+    private static BackupException Disturbed(string reason) => new(Failure.Unreachable, reason);
+
+    /// <summary>Waits for a new point that has everything that the paused masters have now.</summary>
+    private async Task<RestorePoint> TakePointAsync()
+    {
+        var masters = await pause.ReadOffsetsAsync();
+        var nowMs = loop.Machine.Clock.UnixMs();
+        return await work.WaitAsync(point => point.TimeMs > nowMs && point.Shards.Count == masters.Count && point.Shards.All(IsLevel), PointWaitMaxMs, pause.Lost)
+            ?? throw Disturbed("The source's last writes have not arrived, or its slots are moving");
+
+        bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
+    }
+
+    /// <summary>Anything but the log would need a rebuild, which is too long for a pause.</summary>
+    private async Task<LogPath> FindPathAsync(RestorePoint from, ShardPosition to) =>
+        await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots) ? path : throw Disturbed("The source's masters or slots have changed");
+
+    /// <summary>Offsets do not tell, because a paused master goes on sending heartbeats.</summary>
+    private async Task RequireIdleAsync(LogPath path)
+    {
+        const string Written = "The source has taken writes during the pause";
+        if (path.Steps.Sum(step => step.To - step.From) > IdleLogBytesMax)
+            throw Disturbed(Written);
+        byte[] log = [];
+        foreach (var (chainId, from, to) in path.Steps)
+        {
+            await foreach (var piece in work.Reader.ReadLogAsync(chainId, from, to, pause.Lost))
+                log = [.. log, .. piece.Span];
+        }
+
+        var reader = new ReplyReader();
+        for (var at = 0; at < log.Length;)
+        {
+            if (reader.Read(log, ref at, out var command) != ParseStatus.Ok || command.Items is not [var name, ..] || !IsHarmless(name.Text))
+                throw Disturbed(Written);
+        }
+
+        static bool IsHarmless(string name) => name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH";
+    }
+}

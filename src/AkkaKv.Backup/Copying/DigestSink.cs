@@ -1,0 +1,201 @@
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Handlers.HyperLogLogs;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Packed;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.</summary>
+/// <remarks>
+/// It leaves out what also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a stream's counters, delivery times,
+/// idle consumers and idempotent ids.
+/// </remarks>
+/// <param name="digests">Takes the keys.</param>
+/// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
+/// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>
+internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink
+{
+    private const long DeletedFlag = 1;
+    private const long SameFieldsFlag = 2;
+
+    private readonly byte[] _registers = new byte[HyperLogLogFormat.RegisterCount];
+    private int _database;
+    private int _slot;
+    private bool _counts;
+    private HashChain _key;
+    private HashChain _group;
+    private HashChain _consumer;
+    private ulong _sum;
+    private long _parts;
+
+    /// <summary>A server may allow longer strings than the default.</summary>
+    public static RdbLimits Limits { get; } = new(Array.MaxLength);
+
+    public HashSet<ulong> Libraries { get; } = [];
+
+    public void OnSelectDatabase(int index) => _database = index;
+
+    public void OnFunctionLibrary(ReadOnlySpan<byte> source) => Libraries.Add(HashChain.Of(source).Value);
+
+    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    {
+        var isHyperLogLog = HyperLogLogFormat.IsValid(value) && TryReadRegisters(value);
+        Begin(isHyperLogLog ? "hyperloglog"u8 : "string"u8, key, facts);
+        Add(_key.With(isHyperLogLog ? _registers : value));
+        EndValue();
+    }
+
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("list"u8, key, facts);
+
+    public void OnElement(ReadOnlySpan<byte> element) => Add(_key.With(_parts).With(element));
+
+    public void OnElements(ReadOnlySpan<byte> listpack)
+    {
+        for (var elements = new PackedElements(listpack); elements.HasMore;)
+            Add(_key.With(_parts).With(elements.Next()));
+    }
+
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("set"u8, key, facts);
+
+    public void OnMember(ReadOnlySpan<byte> member) => Add(_key.With(member));
+
+    public void OnMembers(ReadOnlySpan<byte> listpack)
+    {
+        for (var elements = new PackedElements(listpack); elements.HasMore;)
+            Add(_key.With(elements.Next()));
+    }
+
+    public void OnIntegers(ReadOnlySpan<byte> intset)
+    {
+        for (var index = 0; index < Intset.Count(intset); index++)
+            Add(_key.With(new Element(Intset.Get(intset, index))));
+    }
+
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("hash"u8, key, facts);
+
+    public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Add(_key.With(field).With(value));
+
+    public void OnExpiringField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs) => AddField(_key.With(field).With(value), expireAtMs);
+
+    public void OnFields(ReadOnlySpan<byte> listpack)
+    {
+        for (var elements = new PackedElements(listpack); elements.HasMore;)
+            Add(_key.With(elements.Next()).With(elements.Next()));
+    }
+
+    public void OnExpiringFields(ReadOnlySpan<byte> listpack)
+    {
+        for (var elements = new PackedElements(listpack); elements.HasMore;)
+            AddField(_key.With(elements.Next()).With(elements.Next()), elements.NextInteger());
+    }
+
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("zset"u8, key, facts);
+
+    public void OnScored(ReadOnlySpan<byte> member, double score) => AddScored(_key.With(member), score);
+
+    public void OnScoredMembers(ReadOnlySpan<byte> listpack)
+    {
+        for (var elements = new PackedElements(listpack); elements.HasMore;)
+            AddScored(_key.With(elements.Next()), ScoreText.TryRead(elements.Next(), out var score) ? score : double.NaN);
+    }
+
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("stream"u8, key, facts);
+
+    /// <summary>The layout is described at <see cref="StreamNode"/>.</summary>
+    public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
+    {
+        var elements = new PackedElements(listpack);
+        elements.Skip(2);
+        var masterFields = elements.NextInteger();
+        var masterNames = elements;
+        elements.Skip(masterFields + 1);
+        while (elements.HasMore)
+        {
+            var flags = elements.NextInteger();
+            var entry = _key.With(new RdbStreamId(master.Ms + (ulong)elements.NextInteger(), master.Sequence + (ulong)elements.NextInteger()));
+            var hasSameFields = (flags & SameFieldsFlag) != 0;
+            var names = masterNames;
+            for (var left = hasSameFields ? masterFields : elements.NextInteger(); left > 0; left--)
+                entry = entry.With(hasSameFields ? names.Next() : elements.Next()).With(elements.Next());
+            elements.Skip(1);
+            if ((flags & DeletedFlag) == 0)
+                Add(entry);
+        }
+    }
+
+    public void OnStreamState(in RdbStreamState state) => Add(_key.With("last"u8).With(state.LastId));
+
+    public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead) => Add(_group = _key.With("group"u8).With(name).With(lastId));
+
+    public void OnStreamPending(RdbStreamId id, long deliveredAtMs, ulong deliveries) => Add(_group.With(id));
+
+    public void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs) => _consumer = _group.With(name);
+
+    public void OnStreamConsumerPending(RdbStreamId id) => Add(_consumer.With(id));
+
+    public void EndValue()
+    {
+        if (_counts && _parts > 0)
+            digests.AddKey(_slot, _sum);
+    }
+
+    public void OnStreamNacked(RdbStreamId id)
+    {
+    }
+
+    public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize)
+    {
+    }
+
+    public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId)
+    {
+    }
+
+    public void OnStreamIdempotencyCounters(ulong added, ulong duplicates)
+    {
+    }
+
+    public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+    }
+
+    public void OnResize(long keyCount, long expiringCount)
+    {
+    }
+
+    public void OnModuleSkipped(string module)
+    {
+    }
+
+    private void Begin(ReadOnlySpan<byte> type, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
+    {
+        _slot = KeySlot.Of(key);
+        _counts = slots.Has(_slot) && !ClusterTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyFacts.None || facts.ExpireAtMs > expiredAtMs);
+        _key = HashChain.Of(type).With(_database).With(key).With(facts.ExpireAtMs);
+        (_sum, _parts) = (0, 0);
+    }
+
+    private void Add(HashChain part) => (_sum, _parts) = (_sum + part.Value, _parts + 1);
+
+    private void AddScored(HashChain member, double score) => Add(member.With(score == 0 ? 0 : BitConverter.DoubleToInt64Bits(score)));
+
+    private void AddField(HashChain field, long expireAtMs)
+    {
+        if (expireAtMs == 0)
+            Add(field);
+        else if (expireAtMs > expiredAtMs)
+            Add(field.With(expireAtMs));
+    }
+
+    private bool TryReadRegisters(ReadOnlySpan<byte> value)
+    {
+        Array.Clear(_registers);
+        if (!HyperLogLogFormat.IsDense(value))
+            return SparseRegisters.TryMergeInto(value[HyperLogLogFormat.HeaderSize..], _registers);
+        DenseRegisters.MergeInto(value[HyperLogLogFormat.HeaderSize..], _registers);
+        return true;
+    }
+}

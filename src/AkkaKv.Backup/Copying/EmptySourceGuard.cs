@@ -1,0 +1,72 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>
+/// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history with or without files, so the number of
+/// keys decides. It need not be zero: clients write again at once.
+/// </summary>
+internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, Standby standby, CopySide target)
+{
+    private const int ShrinkFactorMax = 10;
+
+    /// <summary>Throws if a shard with a new history has less than a tenth of the keys that the target has in its slots.</summary>
+    public async Task CheckAsync(RestorePoint point, CancellationToken stop)
+    {
+        var strangers = standby.MayReplace ? [] : await FindNewHistoriesAsync(point, stop);
+        var targetKeys = strangers.Count == 0 ? 0 : await standby.CountKeysAsync(stop);
+        if (targetKeys == 0)
+            return;
+        var nowMs = loop.Machine.Clock.UnixMs();
+        var offered = new SlotDigests();
+        foreach (var shard in strangers)
+            await ReadBaseAsync(shard.ChainId, new DigestSink(offered, SlotSet.All, expiredAtMs: 0), stop);
+
+        SlotDigests? held = null;
+        foreach (var slots in strangers.Select(shard => shard.Slots).Where(slots => offered.KeysIn(slots) * ShrinkFactorMax < targetKeys))
+        {
+            held ??= await target.DigestAsync(nowMs, stop);
+            if (offered.KeysIn(slots) * ShrinkFactorMax < held.KeysIn(slots))
+            {
+                throw new BackupException(
+                    Failure.InUse,
+                    $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. The target is unchanged. "
+                    + "Run 'akkakv copy --promote' to use the target, or add --replace to copy the source as it is.");
+            }
+        }
+    }
+
+    /// <summary>The point's shards that continue nothing on the target, each with the slots whose former history has ended. Slots that have only moved are left out.</summary>
+    private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (standby.Applied is not { } applied)
+            return [.. point.Shards];
+        var (strangers, ended) = (new List<ShardPosition>(), SlotSet.All);
+        foreach (var shard in point.Shards)
+        {
+            if (await LogPath.FindAsync(archive, applied, shard, stop) is { } path)
+                ended = ended.Except(path.Start.Slots);
+            else
+                strangers.Add(shard);
+        }
+
+        return [.. strangers.Select(shard => shard with { Slots = shard.Slots.Intersect(ended) }).Where(shard => !shard.Slots.IsEmpty)];
+    }
+
+    private async Task ReadBaseAsync(string chainId, DigestSink sink, CancellationToken stop)
+    {
+        var reader = new RdbReader(sink, DigestSink.Limits);
+        try
+        {
+            await foreach (var piece in archive.ReadBaseAsync(chainId, stop))
+                await loop.OffloadAsync(() => reader.Feed(piece.Span));
+        }
+        catch (RdbFormatException e)
+        {
+            throw new BackupException(e.IsUnsupported ? Failure.Other : Failure.Damaged, $"{archive.NameOfBase(chainId)} cannot be loaded: {e.Problem}");
+        }
+    }
+}

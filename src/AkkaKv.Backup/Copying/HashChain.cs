@@ -1,0 +1,26 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The hash of a sequence of parts, in which their order and their borders count. It detects accidents, not forgeries.</summary>
+internal readonly record struct HashChain(ulong Value)
+{
+    public static HashChain Of(ReadOnlySpan<byte> bytes) => default(HashChain).With(bytes);
+
+    public HashChain With(ReadOnlySpan<byte> bytes) => new(XxHash3.HashToUInt64(bytes, (long)Value));
+
+    /// <summary>An integer counts as its text, because a packed collection may have either.</summary>
+    public HashChain With(Element element) => With(element.AsBytes(stackalloc byte[Element.ScratchSize]));
+
+    public HashChain With(RdbStreamId id) => With((long)id.Ms).With((long)id.Sequence);
+
+    public HashChain With(long number)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
+        return With(bytes);
+    }
+}

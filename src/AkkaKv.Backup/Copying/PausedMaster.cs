@@ -1,0 +1,92 @@
+using AkkaKv.Backup.Servers;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The pause of one of the source's masters. Calls cannot be cancelled, so that no CLIENT PAUSE is in flight when the pause is ended.</summary>
+internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
+{
+    /// <summary>How long the source stays paused if this process dies.</summary>
+    public const long LeaseMs = 10_000;
+
+    private string? _replicationId;
+    private long _pausedUntilMs = long.MaxValue;
+    private bool _mayKill = true;
+
+    public SlotSet Slots => master.Slots;
+
+    /// <summary>The replication offset at the last renewal.</summary>
+    public long Offset { get; private set; }
+
+    /// <summary>Whether sentinels publish their greetings there.</summary>
+    public bool HasSentinels { get; private set; }
+
+    /// <summary>Begins or extends the pause. Throws a transient failure if it may have been interrupted.</summary>
+    public async Task RenewAsync()
+    {
+        var sentAtMs = loop.NowMs;
+        await RequireAsync("CLIENT", "PAUSE", $"{LeaseMs}", "WRITE");
+        await ConfirmAsync(sentAtMs + LeaseMs);
+        await FreeSentinelsAsync();
+    }
+
+    /// <summary>Sets the pause's end. CLIENT PAUSE alone never shortens one.</summary>
+    public async Task EndAfterAsync(long lengthMs)
+    {
+        await RequireAsync("MULTI");
+        await RequireAsync("CLIENT", "UNPAUSE");
+        await RequireAsync("CLIENT", "PAUSE", $"{lengthMs}", "WRITE");
+        if ((await connection.RequireAsync(["EXEC"], CancellationToken.None)).Items.FirstOrDefault(reply => reply.IsError) is { } error)
+            throw connection.Refusal("CLIENT PAUSE", error.Text);
+        await ConfirmAsync(long.MaxValue);
+    }
+
+    /// <summary>Uses a new connection, because the failure may have been that of the old one.</summary>
+    public async Task EndAsync(CopySide source)
+    {
+        try
+        {
+            using var fresh = await source.ConnectAsync(master.Address, CancellationToken.None);
+            await fresh.RequireAsync(["CLIENT", "UNPAUSE"], CancellationToken.None);
+        }
+        catch (BackupException e)
+        {
+            loop.Log.Warning("A pause of {0} will last until its timeout, or until you send CLIENT UNPAUSE: {1}", master.Address, e.Message);
+        }
+    }
+
+    /// <summary>A pause holds a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it sends PING first.</summary>
+    public async Task FreeSentinelsAsync()
+    {
+        if (!_mayKill)
+            return;
+        try
+        {
+            HasSentinels = HasSentinels || (await connection.RequireAsync(["PUBSUB", "NUMSUB", SentinelGreeting.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
+            if (!HasSentinels)
+                return;
+            var clients = await connection.RequireAsync(["CLIENT", "LIST", "TYPE", "normal"], CancellationToken.None);
+            foreach (var client in clients.Text.Split('\n').Where(line => SentinelIdentity.ClusterIdOf(Field(line, "name=")) is not null && Field(line, "flags=").Contains('b')))
+                await RequireAsync("CLIENT", "KILL", "ID", Field(client, "id="));
+        }
+        catch (BackupException e) when (!e.IsTransient)
+        {
+            _mayKill = false;
+            loop.Log.Warning("If Redis Sentinels watch the source, the pause may make them fail over. Grant +pubsub|numsub +client|list +client|kill to prevent that. {0}", e.Message);
+        }
+    }
+
+    public void Dispose() => connection.Dispose();
+
+    private static string Field(string client, string prefix) => client.Split(' ').FirstOrDefault(field => field.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..] ?? "";
+
+    private async Task RequireAsync(params string[] words) => await connection.RequireAsync(words, CancellationToken.None);
+
+    private async Task ConfirmAsync(long pausedUntilMs)
+    {
+        var info = await CopySide.AskMasterAsync(connection, CancellationToken.None);
+        if (loop.NowMs >= _pausedUntilMs || info["master_replid"] != (_replicationId ??= info["master_replid"]))
+            throw new BackupException(Failure.Unreachable, $"The pause of {master.Address} was interrupted");
+        (_pausedUntilMs, Offset) = (pausedUntilMs, (long)info.Number("master_repl_offset"));
+    }
+}

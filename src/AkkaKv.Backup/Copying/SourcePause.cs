@@ -1,0 +1,141 @@
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Pauses the writes at all of the source's masters for one attempt at a cutover. It ends by itself when the attempt stalls, so that a broken target cannot take the source down.</summary>
+/// <param name="loop">The loop.</param>
+/// <param name="source">The source.</param>
+/// <param name="readActivity">A number that changes while the attempt makes progress.</param>
+internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> readActivity) : IDisposable
+{
+    public const long StallMaxMs = 15_000;
+
+    private const long RenewalIntervalMs = 250;
+
+    private readonly List<PausedMaster> _masters = [];
+    private readonly CancellationTokenSource _lost = new();
+    private readonly Signal _changed = new(loop);
+    private Task _keeping = Task.CompletedTask;
+    private Task _call = Task.CompletedTask;
+    private Task? _unpausing;
+    private bool _isKept = true;
+    private long _endMs;
+
+    /// <summary>Cancelled when the pause has ended before its time.</summary>
+    public CancellationToken Lost => _lost.Token;
+
+    /// <summary>Why it was lost, unless by a stop.</summary>
+    public BackupException? Problem { get; private set; }
+
+    public bool IgnoresStop { get; set; }
+
+    public async Task BeginAsync(CancellationToken stop)
+    {
+        foreach (var master in await source.FindMastersAsync(stop))
+            _masters.Add(new PausedMaster(loop, master, await source.ConnectAsync(master.Address, stop)));
+        await EachAsync(master => master.RenewAsync());
+        _keeping = KeepAsync(stop);
+    }
+
+    /// <summary>Confirms that the pause has lasted, and returns where each master's stream stands now.</summary>
+    public async Task<List<(SlotSet Slots, long Offset)>> ReadOffsetsAsync()
+    {
+        await EachAsync(master => master.RenewAsync());
+        return [.. _masters.Select(master => (master.Slots, master.Offset))];
+    }
+
+    /// <summary>Confirms that the pause has lasted, and leaves it to the masters to end it.</summary>
+    public async Task EndAfterAsync(long lengthMs)
+    {
+        await StopKeepingAsync();
+        await EachAsync(master => lengthMs > 0 ? master.EndAfterAsync(lengthMs) : master.RenewAsync());
+        _endMs = loop.NowMs + lengthMs;
+        if (lengthMs == 0)
+            await UnpauseAsync();
+    }
+
+    public async Task EndAsync()
+    {
+        await StopKeepingAsync();
+        await UnpauseAsync();
+    }
+
+    /// <summary>Keeps sentinels from failing over for the time that <see cref="EndAfterAsync"/> has set.</summary>
+    public async Task GuardAsync(CancellationToken stop)
+    {
+        if (loop.NowMs >= _endMs || !_masters.Exists(master => master.HasSentinels))
+            return;
+        loop.Log.Info("Staying until the pause ends, so that the source's sentinels do not fail over. Stop this process once the clients have moved.");
+        try
+        {
+            while (loop.NowMs < _endMs)
+            {
+                await EachAsync(master => master.FreeSentinelsAsync());
+                await loop.DelayAsync(RenewalIntervalMs, stop);
+            }
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            loop.Log.Warning("The source's sentinels may now promote a replica, which takes writes that are not copied.");
+        }
+    }
+
+    public void Dispose()
+    {
+        _masters.ForEach(master => master.Dispose());
+        _lost.Dispose();
+    }
+
+    private async Task KeepAsync(CancellationToken stop)
+    {
+        var (activity, activeAtMs) = (readActivity(), loop.NowMs);
+        try
+        {
+            while (_isKept && !await _changed.WaitAsync(RenewalIntervalMs, CancellationToken.None))
+            {
+                if (!IgnoresStop)
+                    stop.ThrowIfCancellationRequested();
+                if (activity != readActivity())
+                    (activity, activeAtMs) = (readActivity(), loop.NowMs);
+                if (loop.NowMs - activeAtMs > StallMaxMs)
+                    throw new BackupException(Failure.Unreachable, $"There was no progress for {StallMaxMs / 1000} s");
+                await EachAsync(master => master.RenewAsync());
+            }
+        }
+        catch (Exception e) when (e is BackupException or OperationCanceledException)
+        {
+            Problem = e as BackupException;
+            _lost.Cancel();
+            await UnpauseAsync();
+        }
+    }
+
+    private Task StopKeepingAsync()
+    {
+        _isKept = false;
+        _changed.Notify();
+        return _keeping;
+    }
+
+    private Task UnpauseAsync()
+    {
+        return _unpausing ??= RunAsync();
+
+        async Task RunAsync()
+        {
+            await Task.WhenAny(_call);
+            await Task.WhenAll(_masters.Select(master => master.EndAsync(source)));
+        }
+    }
+
+    /// <summary>Calls take turns on the connections. After one has failed, all later ones fail.</summary>
+    private Task EachAsync(Func<PausedMaster, Task> call)
+    {
+        return _call = RunAsync(_call);
+
+        async Task RunAsync(Task former)
+        {
+            await former;
+            Lost.ThrowIfCancellationRequested();
+            await Task.WhenAll(_masters.Select(call));
+        }
+    }
+}

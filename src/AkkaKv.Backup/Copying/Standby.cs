@@ -1,0 +1,132 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The target of a copy, and the point of the work archive that it holds. Nothing is written to it before there is a point to apply.</summary>
+/// <param name="loop">The loop.</param>
+/// <param name="target">The target.</param>
+/// <param name="sourceName">The description in the marks of every copy from this source.</param>
+/// <param name="replaces">Whether the first load may remove anything.</param>
+/// <param name="progress">The job's progress.</param>
+internal sealed class Standby(ToolLoop loop, ClusterTarget target, string sourceName, bool replaces, JobProgress progress)
+{
+    public const string Job = "copy";
+
+    private readonly MarkingTarget _marking = new(target, progress);
+    private readonly UserCopy _users = new(loop, target);
+    private IReadOnlyList<string> _sentUsers = [];
+    private TargetState? _state;
+    private Replayer? _replayer;
+    private long _completedClears = -1;
+
+    /// <summary>Null while the target is between points or in an unknown state.</summary>
+    public RestorePoint? Applied { get; private set; }
+
+    public bool HasBegun { get; private set; }
+
+    /// <summary>How often a point was applied.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>Whether the operator has allowed the next step to remove anything.</summary>
+    public bool MayReplace => replaces && !HasBegun;
+
+    /// <summary>Changes whenever slots are rebuilt.</summary>
+    public long Clears => _marking.Clears;
+
+    public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
+
+    /// <summary>Refuses a target that this copy may not overwrite. Returns the name of the point at which a former run was stopped, if any.</summary>
+    public async Task<string?> AdmitAsync(CancellationToken stop)
+    {
+        var former = _state;
+        _state = await target.InspectAsync(stop);
+        if (_state.Mark is { Job: Job } own && own.Description == sourceName)
+            return own.SuspendedAt;
+        if (former?.Mark is not null && _state.Mark is null)
+            throw new BackupException(Failure.InUse, "The target's marks are gone, as after a promotion. This copy has stopped, because clients may be using it.");
+        if (!replaces && _state.Mark is { } mark)
+            throw new BackupException(Failure.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+        if (!replaces && _state.Keys > 0)
+            throw new BackupException(Failure.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+        return null;
+    }
+
+    /// <summary>Takes all further points from this archive.</summary>
+    public void Attach(IArchiveReader archive, RestorePoint? applied)
+    {
+        (_replayer, Applied) = (new Replayer(loop, archive, _marking, progress), applied);
+        if (applied is not null)
+            (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
+    }
+
+    public async Task AdvanceAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (!HasBegun)
+            await BeginAsync(stop);
+        var from = Applied;
+        Applied = null;
+        if (from is null)
+            await _marking.ClearAsync(SlotSet.All, null, stop);
+        await _replayer!.AdvanceAsync(from, point, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>Writes some slots, the functions and the users anew.</summary>
+    public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
+    {
+        var point = Applied!;
+        Applied = null;
+        await _marking.ClearAsync(slots, null, stop);
+        await _replayer!.FillAsync(point, slots, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>Notices a promotion, and rebuilds what the target has lost, while no new point comes.</summary>
+    public Task WatchAsync(CancellationToken stop) => !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
+
+    /// <summary>Writes to every shard, so that the next step knows of every loss until now.</summary>
+    public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
+
+    /// <summary>Lets the next run continue from here, if the target holds a point.</summary>
+    public Task SuspendAsync(CancellationToken stop) => HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
+
+    /// <summary>Releases the target. After a transient failure it is still a standby.</summary>
+    public async Task FinishAsync(CancellationToken stop)
+    {
+        Applied = null;
+        try
+        {
+            await target.FinishAsync(stop);
+        }
+        catch (BackupException e) when (e.IsTransient)
+        {
+            await target.BeginAsync(stop);
+            throw;
+        }
+    }
+
+    private async Task BeginAsync(CancellationToken stop)
+    {
+        // Reading the source may have taken long.
+        var suspendedAt = await AdmitAsync(stop);
+        if (Applied is not null && suspendedAt != WorkArchive.NameOf(Applied))
+            Applied = null;
+        await target.BeginAsync(stop);
+        HasBegun = true;
+    }
+
+    private async Task CompleteAsync(RestorePoint point, CancellationToken stop)
+    {
+        // A shard that has lost keys may have lost users too.
+        if (_completedClears != Clears || !_sentUsers.SequenceEqual(point.Users))
+        {
+            await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
+            await target.SetCompleteAsync(true, stop);
+        }
+
+        Steps++;
+        (Applied, _sentUsers, _completedClears, progress.CompleteUntilMs) = (point, point.Users, Clears, point.TimeMs);
+    }
+}

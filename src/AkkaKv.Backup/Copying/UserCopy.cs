@@ -1,0 +1,29 @@
+using System.Text;
+using AkkaKv.Backup.Restoring;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Passes changes of the source's users on. Users that only the target ever had are left alone.</summary>
+internal sealed class UserCopy(ToolLoop loop, ITarget target)
+{
+    private readonly HashSet<string> _warnings = [];
+
+    public async Task ApplyAsync(IReadOnlyList<string> before, IReadOnlyList<string> now, TargetState state, CancellationToken stop)
+    {
+        // Every server has a default user, so an empty list means that it could not be read.
+        if (now.Count == 0)
+            return;
+        foreach (var name in before.Select(NameOf).Except(now.Select(NameOf)).Except(state.ProtectedUsers))
+            await target.BroadcastAsync(new OwnedArguments("ACL"u8.ToArray(), "DELUSER"u8.ToArray(), Encoding.Latin1.GetBytes(name)), stop);
+        var users = new UserRestore(now, state, replaces: true);
+        await users.ApplyAsync(target, stop);
+        foreach (var skipped in users.Skipped.Where(_warnings.Add))
+            loop.Log.Info("User not copied: {0}", skipped);
+        if (users.Warning is { } warning && _warnings.Add(warning))
+            loop.Log.Warning("{0}", warning);
+    }
+
+    private static string NameOf(string line) => line.Split(' ').ElementAtOrDefault(1) ?? "";
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The local archive between source and target, and the recorder that fills it. It is not synced: if it is damaged, the source is read again.</summary>
+internal sealed class WorkArchive : IAsyncDisposable
+{
+    private const long RebaseMinBytes = 1L << 30;
+
+    private readonly ToolLoop _loop;
+    private readonly ArchiveWriter _writer;
+    private readonly long _formerRunEndMs;
+    private readonly CancellationTokenSource _closed = new();
+    private Recorder? _recorder;
+    private Task _recording = Task.CompletedTask;
+
+    private WorkArchive(ToolLoop loop, ArchiveWriter writer) => (_loop, _writer, _formerRunEndMs) = (loop, writer, writer.LastStored?.TimeMs ?? 0);
+
+    public IArchiveReader Reader => _writer.Reader;
+
+    /// <summary>How far the recorder is with the first snapshots.</summary>
+    public JobProgress Progress { get; } = new();
+
+    /// <summary>Names a point in the target's marks, in a way that no point of another archive matches.</summary>
+    public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{HashChain.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
+
+    public static async Task<WorkArchive> OpenAsync(ToolLoop loop, WorkDirectory directory, CancellationToken stop)
+    {
+        var options = new ArchiveOptions { IsContinuous = true, RetentionMs = 0, FlushIntervalMs = 100 };
+        var writer = await ArchiveWriter.OpenAsync(loop, new DirectoryStore(loop, directory.ArchivePath, syncs: false), options, stop);
+        writer.KeepFromMs = 0;
+        return new WorkArchive(loop, writer);
+    }
+
+    public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
+        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point) == name
+            ? point
+            : throw new BackupException(Failure.Damaged, "The work directory does not have the point at which the copy was stopped");
+
+    public void Record(CopySide source)
+    {
+        var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
+        _recorder = new Recorder(_loop, source.Finder, source.Access, _writer, options, Progress);
+        _recording = _recorder.FollowAsync(_closed.Token);
+    }
+
+    public void RequestRebase() => _recorder?.RequestRebase();
+
+    public void KeepFrom(RestorePoint point) => _writer.KeepFromMs = point.TimeMs;
+
+    /// <summary>Waits until this run's newest stored point meets a condition; null after the timeout. Throws if the recorder has failed.</summary>
+    public async Task<RestorePoint?> WaitAsync(Func<RestorePoint, bool> isWanted, long timeoutMs, CancellationToken stop)
+    {
+        for (var deadlineMs = _loop.NowMs + timeoutMs; ; await _writer.Stored.WaitAsync(deadlineMs - _loop.NowMs, stop))
+        {
+            stop.ThrowIfCancellationRequested();
+            if (_recording.IsCompleted)
+                await _recording;
+            if (_writer.LastStored is { } point && point.TimeMs > _formerRunEndMs && isWanted(point))
+                return point;
+            if (_loop.NowMs >= deadlineMs)
+                return null;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _closed.Cancel();
+        await Task.WhenAny(_recording);
+        await _writer.CloseAsync();
+        _closed.Dispose();
+    }
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>A copy's lock and archive in a directory that may also have other files.</summary>
+internal sealed class WorkDirectory(ToolLoop loop, string path, IDiskFile lockFile) : IDisposable
+{
+    private const string LockName = "akkakv-copy.lock";
+
+    public string ArchivePath => ArchiveIn(path);
+
+    public static Task<WorkDirectory> LockAsync(ToolLoop loop, string path) => loop.OffloadAsync(() =>
+    {
+        var (disk, lockPath) = (loop.Machine.Disk, Path.Combine(path, LockName));
+        try
+        {
+            // The lock file is durable before the archive exists, and so proves that the archive may be deleted.
+            if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
+                throw new BackupException(Failure.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");
+            disk.CreateDirectory(path);
+            if (!disk.FileExists(lockPath))
+                disk.Open(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite).Dispose();
+            disk.SyncDirectory(path);
+            return new WorkDirectory(loop, path, disk.Open(lockPath, FileMode.Open, FileAccess.ReadWrite, FileShare.None));
+        }
+        catch (IOException e) when (disk.FileExists(lockPath))
+        {
+            throw new BackupException(Failure.InUse, $"The work directory {path} cannot be locked. If another copy uses it, choose another --work-dir. {e.Message}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException(Failure.Usage, $"The work directory {path} cannot be written. Choose another --work-dir. {e.Message}");
+        }
+    });
+
+    /// <summary>The empty lock file stays: if it were deleted, two later copies could lock different files of that name.</summary>
+    public Task DeleteArchiveAsync() => loop.OffloadAsync(() =>
+    {
+        try
+        {
+            if (loop.Machine.Disk.DirectoryExists(ArchivePath))
+                loop.Machine.Disk.DeleteDirectory(ArchivePath, recursive: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException(Failure.Unreachable, $"{ArchivePath} cannot be deleted: {e.Message}");
+        }
+    });
+
+    public void Dispose() => lockFile.Dispose();
+
+    private static string ArchiveIn(string path) => Path.Combine(path, "akkakv-copy.work");
+}

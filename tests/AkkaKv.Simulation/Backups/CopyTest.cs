@@ -1,0 +1,93 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Copying;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>A scripted test of a copy from the first cluster into a second one.</summary>
+public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
+{
+    private protected const int KeyCount = 20;
+
+    private protected static readonly CopyOptions Usual = new() { WorkDirectory = "/work" };
+
+    private CopyJob? _job;
+
+    private protected ClusterWorld Target { get; private set; } = null!;
+
+    /// <summary>That of the copy that was started last.</summary>
+    private protected JobProgress Progress { get; private set; } = new();
+
+    private protected Host From => EntryOf(World);
+
+    private protected Host To => EntryOf(Target);
+
+    private protected void StartBoth(ClusterOptions? source = null, ClusterOptions? target = null)
+    {
+        Start(source ?? SingleServer);
+        AwaitClusterId();
+        Target = StartAnother(target ?? SingleServer);
+        IncrementAll();
+    }
+
+    private protected void IncrementAll()
+    {
+        for (var key = 0; key < KeyCount; key++)
+            Assert.False(Call(From, "INCR", $"key{key}").IsError);
+    }
+
+    private protected ToolProcess<CopyReport> StartCopy(CopyOptions? options = null, bool cutsOver = false, Host? to = null)
+    {
+        var progress = Progress = new JobProgress();
+        return Tool.Start(async (loop, stop) =>
+        {
+            var job = _job = new CopyJob(loop, AccessTo(From), AccessTo(to ?? To), options ?? Usual, progress);
+            if (cutsOver)
+                job.RequestCutover();
+            var report = await job.RunAsync(stop);
+            await job.GuardPauseAsync(stop);
+            return report;
+        });
+    }
+
+    private protected ToolProcess<CopyReport> Follow(CopyOptions? options = null)
+    {
+        var copy = StartCopy(options);
+        AwaitPhase(copy, "following");
+        return copy;
+    }
+
+    private protected void AwaitPhase(ToolProcess copy, string phase)
+    {
+        AwaitMoment(phase, () => Progress.Phase == phase || copy.HasEnded);
+        Assert.False(copy.HasEnded, copy.Thrown?.ToString());
+    }
+
+    /// <summary>Looks every millisecond, for states that pass quickly.</summary>
+    private protected void AwaitMoment(string what, Func<bool> hasCome)
+    {
+        for (var endMs = World.Queue.NowMs + PatienceMs; !hasCome(); World.Run(1))
+            Assert.True(World.Queue.NowMs < endMs, what);
+    }
+
+    private protected void RequestCutover() => _job!.RequestCutover();
+
+    private protected CopyReport CutOver(ToolProcess<CopyReport> copy, bool mayRepair = false)
+    {
+        RequestCutover();
+        var report = AwaitEnd(copy);
+        Assert.True(report.IsCutOver);
+        Assert.Equal(DataOf(World), DataOf(Target));
+        Assert.True(mayRepair || !Tool.Log.Exists(line => line.Contains("differ", StringComparison.Ordinal)));
+        return report;
+    }
+
+    private protected void AssertFails(Failure failure, string text, ToolProcess process)
+    {
+        Await("the failure", () => process.HasEnded);
+        var thrown = Assert.IsType<BackupException>(process.Thrown);
+        Assert.Contains(text, thrown.Message, StringComparison.Ordinal);
+        Assert.Equal(failure, thrown.Failure);
+    }
+}

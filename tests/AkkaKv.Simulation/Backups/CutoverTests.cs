@@ -1,0 +1,123 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Copying;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
+{
+    private bool IsPaused => Info(Master, "clients", "paused_actions") == "write";
+
+    [Fact]
+    public void The_source_stays_paused_for_the_given_time_and_keeps_its_master()
+    {
+        StartBoth(new() { AppendFsync = null });
+        var master = Master;
+
+        var report = AwaitEnd(StartCopy(Usual with { PauseMs = 20_000 }, cutsOver: true));
+
+        Assert.Equal(KeyCount, report.Keys);
+        Assert.InRange(report.PausedForMs, 0, 2_000);
+        Await("the end of the pause", () => Tool.UnixMs > report.PausedUntilMs - 500);
+        Assert.True(IsPaused);
+        Assert.Equal("OK", Ask(master, "SET", "late", "1"));
+    }
+
+    [Fact]
+    public void Masters_of_both_sides_may_die_during_the_comparison()
+    {
+        StartBoth(Sharded(2), Sharded(2));
+        var copy = StartCopy(cutsOver: true);
+        AwaitPhase(copy, "comparing");
+
+        Kill(World.Hosts[0], Target.Hosts[0]);
+        AwaitToolLog("tried again");
+        Restart(World.Hosts[0], Target.Hosts[0]);
+
+        CutOver(copy);
+    }
+
+    [Fact]
+    public void A_write_that_slips_through_the_pause_is_not_lost()
+    {
+        StartBoth();
+        var copy = StartCopy(cutsOver: true);
+        AwaitSlowComparison(copy);
+
+        copy.Pause();
+        Ask(From, "CLIENT", "UNPAUSE");
+        IncrementAll();
+        copy.Resume();
+        Ask(To, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+
+        CutOver(copy);
+    }
+
+    [Fact]
+    public void A_stop_ends_the_pause()
+    {
+        StartBoth();
+        var copy = StartCopy(cutsOver: true);
+        AwaitSlowComparison(copy);
+
+        Stop(copy);
+
+        Assert.False(copy.GetResult().IsCutOver || IsPaused);
+    }
+
+    [Fact]
+    public void A_target_that_hangs_does_not_keep_the_source_paused()
+    {
+        StartBoth();
+        var copy = StartCopy(cutsOver: true);
+        AwaitSlowComparison(copy);
+
+        Pause(To);
+        var deadlineMs = Tool.UnixMs + SourcePause.StallMaxMs + 2_000;
+        Await("the deadline", () => Tool.UnixMs > deadlineMs);
+
+        Assert.False(IsPaused);
+        IncrementAll();
+        Resume(To);
+        CutOver(copy);
+    }
+
+    [Theory]
+    [InlineData("SET", "key1", "stray")]
+    [InlineData("FUNCTION", "LOAD", "#!lua name=stray\nredis.register_function('f', function() end)")]
+    public void What_a_client_wrote_to_the_target_is_found_and_repaired(params string[] write)
+    {
+        StartBoth();
+        var copy = Follow();
+        Ask(To, write);
+
+        CutOver(copy, mayRepair: true);
+
+        AwaitToolLog("differ in");
+        Assert.Empty(Call(To, "FUNCTION", "LIST").Items);
+    }
+
+    [Fact]
+    public void A_difference_after_the_repair_fails_the_cutover_and_names_the_slot()
+    {
+        StartBoth();
+        var copy = Follow();
+        Ask(To, "SET", "bar", "1");
+        RequestCutover();
+        AwaitToolLog("differ in");
+
+        Ask(To, "SET", "foo", "1");
+
+        AssertFails(Failure.Different, "12182", copy);
+        Assert.False(IsPaused);
+    }
+
+    /// <summary>Waits until the source's snapshot is read, while the target delays its own.</summary>
+    private void AwaitSlowComparison(ToolProcess copy)
+    {
+        Assert.Equal("OK", Ask(To, "CONFIG", "SET", "repl-diskless-sync-delay", "3"));
+        AwaitPhase(copy, "comparing");
+        Await("the source's snapshot", () => Progress.DoneBytes > 0);
+        Assert.True(IsPaused);
+    }
+}
