@@ -1,0 +1,73 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Security.Authentication;
+using AkkaKv.Backup;
+using Amazon.Runtime;
+using Amazon.S3;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary>Makes calls to one bucket on the thread pool, with a time limit, and turns their failures into <see cref="BackupException"/>s.</summary>
+internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeSpan timeout) : IDisposable
+{
+    /// <summary>A slower transfer counts as frozen.</summary>
+    private const int BytesPerMsMin = 64;
+
+    private readonly Lazy<AmazonS3Client> _client = new(connect, LazyThreadSafetyMode.PublicationOnly);
+
+    public string Bucket => bucket;
+
+    public static MemoryStream AsStream(ReadOnlyMemory<byte> bytes) =>
+        MemoryMarshal.TryGetArray(bytes, out var array) ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false) : new MemoryStream(bytes.ToArray());
+
+    public async Task<T> RunAsync<T>(string verb, string key, long bytes, CancellationToken stop, Func<AmazonS3Client, CancellationToken, Task<T>> call)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(timeout + TimeSpan.FromMilliseconds(bytes / BytesPerMsMin));
+        try
+        {
+            return await Task.Run(() => call(_client.Value, limit.Token), stop);
+        }
+        catch (Exception e) when (Explain(e) is var (failure, reason))
+        {
+            stop.ThrowIfCancellationRequested();
+            throw new BackupException(failure, $"Cannot {verb} s3://{bucket}/{key}: {reason.TrimEnd('.')}.");
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_client.IsValueCreated)
+            _client.Value.Dispose();
+    }
+
+    private static (Failure Failure, string Reason)? Explain(Exception error) => error switch
+    {
+        OperationCanceledException or TimeoutException => (Failure.Unreachable, "the server does not answer"),
+        _ when error.GetBaseException() is AuthenticationException tls => (Failure.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
+        HttpRequestException or IOException or WebException or AmazonUnmarshallingException => (Failure.Unreachable, error.Message),
+        AmazonServiceException refusal => Explain(refusal),
+        AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) => (Failure.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
+        AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
+            (Failure.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
+        AmazonClientException => (Failure.Unreachable, error.Message),
+        _ => null,
+    };
+
+    private static (Failure Failure, string Reason) Explain(AmazonServiceException refusal)
+    {
+        string answer = $"the server answers {(int)refusal.StatusCode} {refusal.ErrorCode}";
+        return (refusal.ErrorCode, (int)refusal.StatusCode) switch
+        {
+            (_, 0) => (Failure.Unreachable, refusal.Message),
+            ("NoSuchBucket", _) => (Failure.Usage, "the bucket does not exist. Create it, or check its name"),
+            ("AuthorizationHeaderMalformed", _) or (_, 301) => (Failure.Usage, $"{answer}. Set AWS_REGION to the bucket's region"),
+            ("RequestTimeTooSkewed", _) => (Failure.Denied, $"{answer}. Set this machine's clock"),
+            (_, 501) => (Failure.Other, $"{answer}. An archive needs a store with conditional writes (If-None-Match)"),
+            ("RequestTimeout" or "IncompleteBody" or "NoSuchUpload" or "QuotaExceeded" or "XMinioAdminBucketQuotaExceeded" or "InternalError" or "SlowDown", _)
+                or (_, 408 or 409 or 429 or >= 500) => (Failure.Unreachable, answer),
+            ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_, 401 or 403) => (Failure.Denied, $"{answer}. Check the AWS credentials and their permissions"),
+            _ => (Failure.Other, $"{answer} ({refusal.Message.TrimEnd('.')})"),
+        };
+    }
+}

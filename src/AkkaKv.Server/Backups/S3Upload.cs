@@ -1,0 +1,96 @@
+using System.Net;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Stores;
+using Amazon.S3;
+using Amazon.S3.Model;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary>A multipart upload, or a single put if the first part is the last.</summary>
+internal sealed class S3Upload(S3Calls calls, string key) : IUpload
+{
+    private const int PartsMax = 10_000;
+
+    /// <summary>A server may need minutes to join many parts. Each gets as much time as the transfer of this many bytes.</summary>
+    private const long JoinBytesPerPart = 4096;
+
+    private readonly List<PartETag> _parts = [];
+    private string? _uploadId;
+    private bool _hasLastPart;
+
+    public bool IsLost { get; private set; }
+
+    /// <summary>The size is not known in advance. Parts grow from 8 to 128 MB, so that small bases need little memory and 800 GB fit.</summary>
+    public int SizeOfPart(int index) => (8 << 20) << Math.Min(index / 1_000, 4);
+
+    public async Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop)
+    {
+        if (_parts.Count == PartsMax)
+            throw new BackupException(Failure.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
+        _uploadId ??= (await calls.RunAsync("write", key, 0, stop, (s3, limit) => s3.InitiateMultipartUploadAsync(calls.Bucket, key, limit))).UploadId;
+        int number = _parts.Count + 1;
+        var request = new UploadPartRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartNumber = number, InputStream = S3Calls.AsStream(part), UseChunkEncoding = false };
+        _parts.Add(await calls.RunAsync("write", key, part.Length, stop, async (s3, limit) =>
+        {
+            try
+            {
+                return new PartETag(number, (await s3.UploadPartAsync(request, limit)).ETag);
+            }
+            catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
+            {
+                IsLost = true;
+                throw;
+            }
+        }));
+    }
+
+    public async Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop)
+    {
+        if (_uploadId is null)
+        {
+            var request = new PutObjectRequest { BucketName = calls.Bucket, Key = key, InputStream = S3Calls.AsStream(lastPart), UseChunkEncoding = false };
+            await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) => s3.PutObjectAsync(request, limit));
+            return;
+        }
+
+        if (!_hasLastPart)
+            await WriteAsync(lastPart, stop);
+        _hasLastPart = true;
+        await calls.RunAsync("write", key, _parts.Count * JoinBytesPerPart, stop, JoinAsync);
+    }
+
+    public Task AbortAsync() => _uploadId is null
+        ? Task.CompletedTask
+        : StoreTasks.SettleAsync(calls.RunAsync("discard", key, 0, CancellationToken.None, (s3, limit) => s3.AbortMultipartUploadAsync(calls.Bucket, key, _uploadId, limit)));
+
+    private async Task<bool> JoinAsync(AmazonS3Client s3, CancellationToken limit)
+    {
+        try
+        {
+            await s3.CompleteMultipartUploadAsync(new CompleteMultipartUploadRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartETags = _parts }, limit);
+        }
+        catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
+        {
+            // An attempt whose answer was lost may have completed it.
+            IsLost = !await ExistsAsync(s3, limit);
+            if (IsLost)
+                throw;
+        }
+
+        return true;
+    }
+
+    private async Task<bool> ExistsAsync(AmazonS3Client s3, CancellationToken limit)
+    {
+        try
+        {
+            await s3.GetObjectMetadataAsync(calls.Bucket, key, limit);
+            return true;
+        }
+        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using AkkaKv.Server.Backups;
+using Amazon.Runtime;
+using Amazon.S3;
+
+namespace AkkaKv.EndToEnd.Tests.Harness;
+
+/// <summary>A MinIO on a loopback port, with one empty bucket. Neither it nor its clients call any other host.</summary>
+public sealed class S3Server : IDisposable
+{
+    /// <summary>For <see cref="RequiresProgramAttribute"/>.</summary>
+    public const string Program = "minio";
+
+    /// <summary>The bucket's name.</summary>
+    public const string Bucket = "backups";
+
+    private const string AccessKey = "test-access-key";
+    private const string SecretKey = "test-secret-key";
+    private const string Region = "us-east-1";
+
+    private readonly TestDirectory _directory = new();
+    private readonly int _port = FreePorts.One();
+
+    private S3Server() => Process = Launch();
+
+    /// <summary>The server's current process.</summary>
+    public TestProcess Process { get; private set; }
+
+    /// <summary>Its URL.</summary>
+    public string Endpoint => $"http://127.0.0.1:{_port}";
+
+    /// <summary>The environment with which <c>akkakv</c> uses this server.</summary>
+    public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>
+    {
+        ["AWS_ACCESS_KEY_ID"] = AccessKey,
+        ["AWS_SECRET_ACCESS_KEY"] = SecretKey,
+        ["AWS_SESSION_TOKEN"] = "",
+        ["AWS_REGION"] = Region,
+        ["AWS_ENDPOINT_URL"] = Endpoint,
+        ["AWS_ENDPOINT_URL_S3"] = Endpoint,
+        ["AWS_EC2_METADATA_DISABLED"] = "true",
+    };
+
+    /// <summary>Starts it, and waits until the bucket exists.</summary>
+    public static async Task<S3Server> StartAsync()
+    {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        var server = new S3Server();
+        try
+        {
+            using AmazonS3Client client = server.Connect();
+            await Eventually.ResultAsync<object>("a bucket in MinIO", async () => await client.PutBucketAsync(Bucket));
+            return server;
+        }
+        catch
+        {
+            server.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>A client with all rights.</summary>
+    public AmazonS3Client Connect() =>
+        new(new BasicAWSCredentials(AccessKey, SecretKey), new AmazonS3Config { ServiceURL = Endpoint, AuthenticationRegion = Region, ForcePathStyle = true, MaxErrorRetry = 0 });
+
+    /// <summary>Kills it and starts it with the same files and port, without waiting for it.</summary>
+    public void Restart()
+    {
+        Process.Dispose();
+        Process = Launch();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Process.Dispose();
+        _directory.Dispose();
+    }
+
+    internal S3Store OpenStore(string url, string secretKey = SecretKey, TimeSpan? timeout = null) => S3Store.Open(url, Endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
+
+    private TestProcess Launch() => TestProcess.Start(
+        "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={SecretKey}", "MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
+        Program, "server", "--quiet", "--address", $"127.0.0.1:{_port}", Path.Combine(_directory.FullName, "data"));
+}
