@@ -86,8 +86,12 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
     {
         if (_clusterId.Length > 0 && node.ClusterId.Length > 0)
             return node.ClusterId == _clusterId;
+
+        // A new AkkaKv cluster has no id until all its sentinels have met.
+        if (node.IsSharded && node.Info["cluster_id"].Length > 0)
+            return _clusterId.Length == 0 && _last is not { IsSharded: false } && (_last is null or { HasCheckpoints: true } || _shards.Knows(node));
         if (node.IsSharded)
-            return _clusterId.Length == 0 && (_shards.Knows(node) || (_last is null && (node.Address == access.Address || node.ClusterId.Length > 0)));
+            return _clusterId.Length == 0 && (_shards.Knows(node) || (_last is null && node.Address == access.Address));
         return _last is null || node.IsSentinel || _single.Knows(node);
     }
 
@@ -95,7 +99,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
     {
         if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || view.ClusterId != _clusterId))
             return;
-        if (_clusterId.Length == 0 && _last is null)
+        if (_clusterId.Length == 0 && _last is null or { HasCheckpoints: true })
             _clusterId = view.ClusterId;
         foreach (var peer in view.Peers)
             Add(peer, isSentinel: false);
@@ -172,6 +176,8 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             return refusal;
         if (views.Count == 0 && failures.Count > 0)
             return failures[0];
+        if (_last is null && views is [{ IsRouter: true, HasCheckpoints: false, Peers: [] }])
+            return new BackupException(Failure.Usage, $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
             .Concat(failures.Select(failure => failure.Message))
             .DefaultIfEmpty("no node serves as one at present");

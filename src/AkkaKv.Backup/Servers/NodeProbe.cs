@@ -70,8 +70,8 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // An earlier release. Its router of several shards shows only by this refusal, and is passed by way of the replicas in INFO.
-            return view with { IsRouter = (await connection.CallAsync(["REPLCONF"], stop)).Text.Contains("router", StringComparison.Ordinal) };
+            // An earlier release. Its nodes refuse this id, and its routers the command. The replicas in INFO lead to the masters behind a router.
+            return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 
         if (reply.Items is not [var isRouted, var shardName, var mapVersion, var masters, var nodes, ..])

@@ -17,7 +17,7 @@ internal sealed class SingleMasterChoice(HostPort given)
     /// <param name="isFinal">Whether no more answers will come.</param>
     public NodeView? Choose(IReadOnlyList<NodeView> views, bool isFinal)
     {
-        var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost" && node.Info["cluster_id"] == node.ClusterId).ToList();
+        var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();
         if (masters.Find(node => node.HoldsLease && IsOurs(node, views)) is { } leased)
             return leased;
         if (views.Where(node => node.IsSentinel).SelectMany(node => node.Masters).MaxBy(master => master.Epoch) is { } named)

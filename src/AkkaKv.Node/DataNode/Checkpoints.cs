@@ -48,7 +48,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         reply.Bulk(mark.Slots);
         reply.Integer(engine.Server.UnixTimeMicroseconds / 1000);
         reply.Bulk(context.ShardName);
-        reply.Bulk(replication.ClusterId);
+        reply.Bulk(ClusterIds.IsId(replication.ClusterId) ? replication.ClusterId : "");
     }
 
     /// <inheritdoc/>

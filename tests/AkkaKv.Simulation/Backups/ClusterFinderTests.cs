@@ -64,6 +64,32 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         Assert.Equal(id, _found.ClusterId);
     }
 
+    [Fact]
+    public void A_spare_leads_to_the_masters()
+    {
+        Start(Sharded(1) with { Layout = Layout.FoundShards });
+        var spare = World.Hosts.First(host => host.HasData && host.Process is null);
+        spare.IsWanted = true;
+        spare.Start();
+
+        KeepFinding(spare);
+
+        var master = Assert.Single(_found!.Masters);
+        Assert.Equal(MasterOf(master.Shard).Address, master.Address.Host);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_cluster_that_is_found_while_it_starts_is_still_ours_when_it_has_its_id(bool hasShards)
+    {
+        Launch(Options(hasShards));
+        KeepFinding(Node(1));
+        AwaitClusterId();
+
+        Await("the id", () => _found!.ClusterId == Info(Node(1), "replication", "cluster_id"));
+    }
+
     private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
 
     private void KeepFinding(Host entry)
