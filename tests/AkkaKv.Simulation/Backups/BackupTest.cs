@@ -48,8 +48,6 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
     private protected SortedDictionary<string, string> DataOf(ClusterWorld cluster)
     {
         AwaitOrder(cluster);
-        SortedDictionary<string, string>? data = null;
-        Await("the keys of all masters", () => (data = ClusterData.TryRead(cluster)) is not null);
-        return data!;
+        return ClusterData.Read(cluster);
     }
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Backups;
 
@@ -7,12 +8,22 @@ namespace AkkaKv.Simulation.Backups;
 internal static class ClusterData
 {
     private const long ReplyMaxMs = 10_000;
+    private const long PatienceMs = 60_000;
 
-    /// <summary>Maps "database:key" to the value's digest and expiry time. Null: a master has not answered, or has refused.</summary>
-    public static SortedDictionary<string, string>? TryRead(ClusterWorld cluster)
+    /// <summary>Maps "database:key" to the value's digest and expiry time.</summary>
+    public static SortedDictionary<string, string> Read(ClusterWorld cluster) => Insist(cluster, () =>
     {
         var data = new SortedDictionary<string, string>(StringComparer.Ordinal);
         return cluster.Monitoring.Masters.ToList() is { Count: > 0 } masters && masters.TrueForAll(master => TryRead(master, data)) ? data : null;
+    });
+
+    /// <summary>Repeats a read until it has a result.</summary>
+    public static T Insist<T>(ClusterWorld cluster, Func<T?> read)
+        where T : class
+    {
+        T? result = null;
+        cluster.RunUntil(() => (result = read()) is not null, PatienceMs);
+        return result ?? throw new InvariantViolation("convergence", $"the keys of the cluster of {cluster.Hosts[0]} cannot be read");
     }
 
     /// <summary>Sends a pipeline to a data node or router, and runs until it is answered. Null: a reply is missing or an error.</summary>

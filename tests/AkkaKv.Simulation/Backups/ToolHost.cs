@@ -13,6 +13,7 @@ namespace AkkaKv.Simulation.Backups;
 internal sealed class ToolHost
 {
     private const int ProcessesMax = 4;
+    private const string Subnet = "10.0.6.";
 
     private readonly ToolProcess?[] _processes = new ToolProcess?[ProcessesMax];
 
@@ -46,6 +47,8 @@ internal sealed class ToolHost
     public long UnixMs => Hardware.Origin.ToUnixTimeMilliseconds() + World.Queue.NowMs + Hardware.DateErrorMs;
 
     public IEnumerable<ToolProcess> Running => _processes.OfType<ToolProcess>().Where(process => !process.HasEnded);
+
+    public static bool HasAddress(string address) => address.StartsWith(Subnet, StringComparison.Ordinal);
 
     /// <summary>The address and password of a data node, sentinel or router.</summary>
     public static ServerAccess AccessTo(Host host) => new()
@@ -91,5 +94,5 @@ internal sealed class ToolHost
         Disk.PowerCut();
     }
 
-    private static string AddressOf(int index) => $"10.0.6.{index + 1}";
+    private static string AddressOf(int index) => $"{Subnet}{index + 1}";
 }

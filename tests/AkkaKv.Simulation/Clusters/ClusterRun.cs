@@ -1,3 +1,4 @@
+using AkkaKv.Simulation.Backups.Worlds;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;
@@ -10,11 +11,6 @@ namespace AkkaKv.Simulation.Clusters;
 internal sealed class ClusterRun
 {
     private const long StartMaxMs = 60_000;
-    private const long RecoveryMaxMs = 150_000;
-
-    /// <summary>An operator who knows that several nodes of a shard may have lost data waits this long before accepting the loss.</summary>
-    private const long OperatorPatienceMs = 20_000;
-
     private const long VerificationMaxMs = 180_000;
     private const double TimedFailoverChance = 0.3;
     private const double PlannedFailoverChance = 0.4;
@@ -23,22 +19,22 @@ internal sealed class ClusterRun
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
     private readonly Convergence _convergence;
-    private readonly AdviceChecker _advice;
-    private readonly RouterEpochChecker _routerEpochs;
+    private readonly Recovery _recovery;
     private readonly FaultScene _calmScene;
     private readonly LastingFault? _lasting;
     private readonly HarmlessFaults? _harmless;
+    private readonly ToolRun? _tool;
 
-    private ClusterRun(ClusterWorld world, IReadOnlyList<string>? faults)
+    private ClusterRun(ulong seed, ClusterWorld world, IReadOnlyList<string>? faults)
     {
         _world = world;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new Convergence(world);
-        _advice = new AdviceChecker(world);
-        _routerEpochs = new RouterEpochChecker(world);
+        _recovery = new Recovery(world, _faults.Budget);
         _calmScene = new FaultScene(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
         _lasting = LastingFault.Draw(world.Options, _calmScene.Random);
         _harmless = HarmlessFaults.Draw(world.Options, _calmScene.Random);
+        _tool = ToolRun.Draw(seed, world, _faults.Budget);
         SentinelChecker.Watch(world);
         FormerMasterChecker.Watch(world);
         DepartureChecker.Watch(world);
@@ -57,7 +53,7 @@ internal sealed class ClusterRun
     {
         var random = new SimulationRandom(seed);
         using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, trace);
-        var run = new ClusterRun(world, faults);
+        var run = new ClusterRun(seed, world, faults);
         world.Trace.Note("world", $"{world.Options}\n{run._faults}");
         InvariantViolation? violation;
         try
@@ -84,8 +80,10 @@ internal sealed class ClusterRun
     {
         var random = new SimulationRandom(seed);
         using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, TraceLevel.None);
-        var run = new ClusterRun(world, null);
-        return new HashSet<string>([.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? []], StringComparer.OrdinalIgnoreCase);
+        var run = new ClusterRun(seed, world, null);
+        return new HashSet<string>(
+            [.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? [], .. run._tool?.Plan.Features ?? []],
+            StringComparer.OrdinalIgnoreCase);
     }
 
     private void Play()
@@ -99,10 +97,11 @@ internal sealed class ClusterRun
         NewNodeChecker.Start(_world);
         ReportChecker.Start(_world);
         _world.Run(_world.Random.Between(500, 3_000));
+        _tool?.Start();
         if (_harmless is not null)
         {
             _harmless.Check(_calmScene);
-            Recover();
+            _recovery.Await();
         }
 
         for (var rounds = _harmless is null ? _world.Random.Pick(1, 2, 2, 3) : 1; rounds > 0; rounds--)
@@ -110,20 +109,21 @@ internal sealed class ClusterRun
         if (_world.Options.HasCarelessRollback)
         {
             CarelessRollback.Check(_calmScene);
-            Recover();
+            _recovery.Await();
         }
 
         if (_lasting is not null)
         {
             _lasting.Check(_calmScene);
-            Recover();
+            _recovery.Await();
         }
         else if (_world.Random.Chance(TimedFailoverChance))
         {
             FailoverTime.Check(_world);
-            Recover();
+            _recovery.Await();
         }
 
+        _tool?.PauseClients();
         var isVerified = false;
         _world.Workload.Verify(() => isVerified = true);
         if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
@@ -133,38 +133,31 @@ internal sealed class ClusterRun
             new PlannedFailover(_world, _convergence).Check();
         else if (_world.Random.Chance(FrozenSentinelsChance))
             FrozenSentinels.Check(_world);
+        if (_tool is null)
+            return;
+        _recovery.Await();
+        _tool.Finish();
     }
 
     private void PlayRound(bool restores)
     {
         var backup = restores && BackupRestore.Fits(_world.Options) ? BackupRestore.TakeBackup(_world) : null;
         _faults.Begin();
+        _tool?.BeginFaults();
         _world.Run(_world.Random.Between(5_000, 20_000));
         _faults.Heal();
-        Recover();
+        _tool?.Heal();
+        _recovery.Await();
         _world.MoveChecker.AwaitEnd();
+        _tool?.Recover();
         if (backup is null)
             return;
         StrayKeyChecker.Check(_world, backup.Shard, backup.File, () =>
         {
             backup.Restore();
-            Expect(new LossRecovery(_world, _convergence).Run(RecoveryMaxMs), "restore");
+            Expect(new LossRecovery(_world, _convergence).Run(Recovery.DurationMaxMs), "restore");
         });
         _faults.Budget.Settle();
-    }
-
-    private void Recover()
-    {
-        var missing = _convergence.Await(_faults.Budget.MayNeedOperator ? OperatorPatienceMs : RecoveryMaxMs);
-        _advice.Check();
-        if (missing is not null && _faults.Budget.MayNeedOperator)
-            missing = new LossRecovery(_world, _convergence).Run(RecoveryMaxMs);
-        if (missing is not null && IncrementRepair.TryRun(_world))
-            missing = _convergence.Await(RecoveryMaxMs);
-        Expect(missing, "convergence");
-        _routerEpochs.Check();
-        _faults.Budget.Settle();
-        _world.Trace.Note("world", "is in order");
     }
 
     private static void Expect(string? missing, string checker)

@@ -11,4 +11,7 @@ internal static class PinnedSeeds
         650294, 652415, 652553, 652844, 652900, 661329, 690299, 690583, 691613, 720362, 720550, 720620, 721429, 721806, 740011,
         750170, 810212, 840985, 860214,
     ];
+
+    /// <summary>These never draw a backup or copy.</summary>
+    public static IReadOnlyList<ulong> WithoutTools { get; } = [.. WithOlderCommands, 2000823];
 }

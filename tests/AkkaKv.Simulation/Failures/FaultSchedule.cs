@@ -69,6 +69,17 @@ internal sealed class FaultSchedule
         _scene.RepairAll();
     }
 
+    /// <summary>Causes one fault, if possible at this host, unless the world is healed.</summary>
+    public void Strike(Host host)
+    {
+        if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)
+            return;
+
+        // Many faults apply to one role only, and a world has too little time to waste a strike.
+        for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
+            host = PickFocus();
+    }
+
     public override string ToString() => $"faults: {string.Join(' ', _kinds.Select(kind => kind.Name).Distinct())}; up to {_burstMax} within {_periodMaxMs} ms, {_triggerChance} of log lines";
 
     private void PlanBurst(int round) => _world.Queue.AfterMs(_random.Between(1, _periodMaxMs), () =>
@@ -109,15 +120,5 @@ internal sealed class FaultSchedule
             return;
         _triggersLeft--;
         _world.Queue.After(_random.Between(0, _random.Pick(100, 5_000, 100_000)), () => Strike(_random.Chance(0.6) ? host : PickFocus()));
-    }
-
-    private void Strike(Host host)
-    {
-        if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)
-            return;
-
-        // Many faults apply to one role only, and a world has too little time to waste a strike.
-        for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
-            host = PickFocus();
     }
 }

@@ -43,6 +43,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>The loss has happened: each group of keys must keep the state in which the next request finds it.</summary>
     public void EndLoss() => _context.EndLoss();
 
+    /// <inheritdoc cref="WorkloadContext.MayHaveLostSince"/>
+    public bool MayHaveLostSince(long timeMs) => _context.MayHaveLostSince(timeMs);
+
     /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>
     public void Stop() => _context.IsStopped = true;
 

@@ -1,0 +1,82 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary>Which tool runs in a world, with which options, and what its target is like.</summary>
+internal sealed record BackupPlan
+{
+    public const string Follow = "backup-follow", Create = "backup-create", Copy = "copy";
+
+    private const double Share = 0.2;
+
+    /// <summary>Separates these draws from the world's own, so that a world without a tool does not depend on them.</summary>
+    private const ulong Stream = 0xBAC0_0000_0000_0000;
+
+    public required string Job { get; init; }
+
+    public required ulong Seed { get; init; }
+
+    public required ClusterOptions Target { get; init; }
+
+    public required IReadOnlyList<string> Faults { get; init; }
+
+    public required RecorderOptions Recorder { get; init; }
+
+    public required ArchiveOptions Archive { get; init; }
+
+    /// <inheritdoc cref="ScratchClient"/>
+    public bool HasScratchClient { get; init; }
+
+    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    public IEnumerable<string> Features =>
+    [
+        "tool",
+        Job,
+        .. Faults,
+        Target.HasShards ? "target-shards" : "target-one-master",
+        Target.HasQuorum ? "target-quorum" : "target-no-quorum",
+        .. Job == Follow && Archive.RetentionMs is not null ? (string[])["retention"] : [],
+        .. HasScratchClient ? (string[])["flushes"] : [],
+    ];
+
+    /// <summary>Null: the world has no tool. Bulk traffic would take too long to archive and replay.</summary>
+    public static BackupPlan? Draw(ulong seed, ClusterOptions source)
+    {
+        var random = new SimulationRandom(seed ^ Stream);
+        if (!random.Chance(Share) || PinnedSeeds.WithoutTools.Contains(seed) || source.HasBulkWriter || source.HasBulkPublisher)
+            return null;
+        var job = random.Pick(Follow, Follow, Create, Copy, Copy);
+        return new BackupPlan
+        {
+            Job = job,
+            Seed = random.Next(),
+            Target = DrawTarget(source, random) with { HasQuorum = job != Copy || random.Chance(0.6) },
+            Faults = [.. ToolFaults.Names.Where(_ => random.Chance(0.3))],
+            Recorder = new RecorderOptions { HoldMs = random.Pick(10, 50), RebaseMinBytes = random.Pick(10_000, 100_000, 64 << 20), RebaseAfterMs = random.Pick<long?>(null, null, 7_000) },
+            Archive = new ArchiveOptions { IsContinuous = true, RetentionMs = random.Pick<long?>(null, null, 5_000, 20_000) },
+            HasScratchClient = random.Chance(0.6) && source.DataTuning.Contains("keyspace.databases=16"),
+        };
+    }
+
+    public override string ToString() => $"{string.Join(' ', Features)}, {Target.Shards} shards at the target, {Recorder}, {Archive}";
+
+    private static ClusterOptions DrawTarget(ClusterOptions source, SimulationRandom random)
+    {
+        var shards = random.Pick([.. Enumerable.Range(1, 3).Where(count => count != source.Shards)]);
+        return new ClusterOptions
+        {
+            Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards,
+            Shards = shards,
+            AppendFsync = random.Pick("always", "everysec", null),
+            HasPassword = random.Chance(0.25),
+            DataTuning = source.DataTuning,
+            SentinelTuning = source.SentinelTuning,
+            DateErrorMaxMs = source.DateErrorMaxMs,
+            Weather = source.Weather,
+            Workload = source.Workload,
+        };
+    }
+}

@@ -1,0 +1,99 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Copying;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary><c>copy</c> runs as a service while both clusters have faults, and cuts over at the end while clients write.</summary>
+internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ToolRun(source, plan, budget)
+{
+    private const long PauseMs = 600_000;
+
+    private TargetCluster? _target;
+    private JobProgress _progress = new();
+    private CopyJob? _job;
+    private bool _replaces;
+    private bool _wantsCutover;
+    private bool _isCutOver;
+
+    private TargetCluster Target => _target ?? throw new InvalidOperationException("The target is not started.");
+
+    public override void Start()
+    {
+        base.Start();
+        _target = new TargetCluster(Source, Plan.Target, Random.Fork());
+        Supervise(() => Tool.Start(CopyAsync, "copy"), ended =>
+        {
+            _replaces |= ended.Thrown is BackupException { Failure: Failure.InUse or Failure.Different };
+            return _isCutOver = ended.HasSucceeded && ended.GetResult().IsCutOver;
+        });
+    }
+
+    public override void BeginFaults()
+    {
+        base.BeginFaults();
+        Target.BeginFaults();
+    }
+
+    public override void Heal()
+    {
+        base.Heal();
+        Target.Heal();
+    }
+
+    public override void Recover()
+    {
+        Target.Recover();
+        var nowMs = Tool.UnixMs;
+        Await("new point at the target", () => _progress.CompleteUntilMs > nowMs);
+    }
+
+    public override void Finish()
+    {
+        Recover();
+        Ledger.IsPaused = false;
+        _wantsCutover = true;
+        _job!.RequestCutover();
+
+        // Without a quorum a failover just after the cutover would lose data.
+        var (startedAtMs, hasFaults) = (Source.Queue.NowMs, Plan.Target.HasQuorum && Random.Chance(0.5));
+        if (hasFaults)
+        {
+            Source.Run(Random.Between(1_500, 2_500));
+            BeginFaults();
+            Source.RunUntil(() => _isCutOver, Random.Between(2_000, 8_000));
+            Heal();
+            Target.Recover();
+        }
+
+        Await("cutover", () => _isCutOver);
+        Ledger.IsPaused = true;
+
+        // The cutover repairs differences, which would hide a fault of the replay.
+        if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal) && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
+            throw new InvariantViolation("equal data", repair);
+        if (!hasFaults || !Target.World.Workload.MayHaveLostSince(startedAtMs))
+            ExpectEqualData("the copy", Target);
+    }
+
+    /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
+    protected override bool IsExpected(BackupException failure, long startedAtMs)
+    {
+        return failure.IsTransient
+            || (Says("work directory") && Faults.WereOnSince(startedAtMs))
+            || (Says("--replace") && (_wantsCutover || Source.Workload.MayHaveLostSince(0) || Target.World.Workload.MayHaveLostSince(0)));
+
+        bool Says(string text) => failure.Message.Contains(text, StringComparison.Ordinal);
+    }
+
+    private Task<CopyReport> CopyAsync(ToolLoop loop, CancellationToken stop)
+    {
+        _progress = new JobProgress();
+        _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, PauseMs = PauseMs }, _progress);
+        if (_wantsCutover)
+            _job.RequestCutover();
+        return _job.RunAsync(stop);
+    }
+}

@@ -1,0 +1,61 @@
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary>The cluster that a tool restores or copies into, with faults of its own. It has no other clients.</summary>
+internal sealed class TargetCluster
+{
+    private static readonly string[] UsualFaults = ["kill", "failover", "move-slots", "keep-moving-slots"];
+
+    private static readonly string[] OtherFaults =
+    [
+        .. ProcessFaults.All.Concat(NetworkFaults.All).Concat(MoveFaults.All).Select(fault => fault.Name),
+        "sentinel-failover", "forced-failover", "fall-behind", "rewrite", "wipe", "full-disk", "drain", "grow",
+    ];
+
+    private readonly FaultSchedule _faults;
+    private readonly Recovery _recovery;
+    private int _aimedStrikesLeft;
+
+    /// <summary>Starts it, and runs until it is in order.</summary>
+    public TargetCluster(ClusterWorld source, ClusterOptions options, SimulationRandom random)
+    {
+        World = source.AddSite(options, random);
+        World.MoveChecker.ExpectsFlushes = true;
+        _faults = new FaultSchedule(World, random.Fork(), [.. UsualFaults, .. OtherFaults.Where(_ => random.Chance(0.15))]);
+        _recovery = new Recovery(World, _faults.Budget);
+        World.Fabric.Sent += OnSent;
+        World.Start();
+        _recovery.Await();
+    }
+
+    public ClusterWorld World { get; }
+
+    public void BeginFaults()
+    {
+        _aimedStrikesLeft = 2;
+        _faults.Begin();
+    }
+
+    public void Heal() => _faults.Heal();
+
+    public void Recover()
+    {
+        _recovery.Await();
+        World.MoveChecker.AwaitEnd();
+    }
+
+    /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
+    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    {
+        if (_aimedStrikesLeft == 0 || !ToolHost.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))
+            return;
+        _aimedStrikesLeft--;
+        World.Queue.After(World.Random.Between(0, 4 * World.Options.Weather.DelayMaxUs), () => _faults.Strike(World.Hosts.Single(host => host.Address == end.Peer.Host)));
+    }
+}
