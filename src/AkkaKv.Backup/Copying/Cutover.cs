@@ -73,6 +73,7 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
                 throw Disturbed(Written);
         }
 
-        static bool IsHarmless(string name) => name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH";
+        // A master repeats its users, settings and scripts after each snapshot, so also after that of the comparison.
+        static bool IsHarmless(string name) => name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH" or "ACL" or "CONFIG" or "SCRIPT" or "MULTI" or "EXEC";
     }
 }
