@@ -98,7 +98,7 @@ Task("Bench")
     // The modes say themselves what they leave out where redis-server or redis-benchmark is not installed.
     var quick = HasArgument("quick") ? " --quick" : "";
     RunBenchmarks("--quick");
-    foreach (var mode in new[] { "redis", "latency", "memory", "start", "rdb", "replication" })
+    foreach (var mode in new[] { "redis", "latency", "memory", "start", "rdb", "replication", "backup" })
         RunBenchmarks(mode + quick);
     RunBenchmarks("failover");
     RunBenchmarks("growth" + quick);

@@ -1,4 +1,5 @@
 using AkkaKv.Benchmarks;
+using AkkaKv.Benchmarks.Backups;
 using AkkaKv.Benchmarks.Cache;
 using AkkaKv.Benchmarks.Failover;
 using AkkaKv.Benchmarks.Latency;
@@ -27,6 +28,7 @@ const string usage =
     {RouterOptions.Usage}
     {SlotsOptions.Usage}
     {ShardsOptions.Usage}
+    {BackupOptions.Usage}
     anything else      BenchmarkDotNet's own arguments, e.g. --filter '*'
     """;
 
@@ -54,6 +56,7 @@ try
         ["slots", .. var rest] => SlotMoveComparison.Execute(SlotsOptions.Parse(rest)),
         ["shards", .. var rest] => ShardsComparison.Execute(ShardsOptions.Parse(rest)),
         ["fleet", .. var rest] => FleetProbe.Execute(ShardsOptions.Parse(rest)),
+        ["backup", .. var rest] => BackupOptions.Parse(rest).Execute(),
         _ => RunBenchmarks(args),
     };
 }

@@ -7,14 +7,18 @@ namespace AkkaKv.Benchmarks.Replication;
 internal sealed class PingProbe : IDisposable
 {
     private readonly RespConnection _connection;
+    private readonly string _command;
     private readonly Thread _thread;
     private volatile bool _isOver;
     private double _longestMs;
 
-    public PingProbe(int port)
+    /// <param name="port">The server.</param>
+    /// <param name="command">What to send in the place of PING.</param>
+    public PingProbe(int port, string command = "PING")
     {
+        _command = command;
         _connection = new RespConnection(port);
-        _connection.Call("PING");
+        _connection.Call(_command);
         _thread = new Thread(Ping);
         _thread.Start();
     }
@@ -38,7 +42,7 @@ internal sealed class PingProbe : IDisposable
         while (!_isOver)
         {
             var start = Stopwatch.GetTimestamp();
-            _connection.Call("PING");
+            _connection.Call(_command);
             _longestMs = Math.Max(_longestMs, Stopwatch.GetElapsedTime(start).TotalMilliseconds);
             Thread.Sleep(1);
         }

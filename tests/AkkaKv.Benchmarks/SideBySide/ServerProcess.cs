@@ -57,11 +57,14 @@ internal sealed class ServerProcess : IDisposable
 
     /// <summary>Starts redis-server without persistence, otherwise as it comes.</summary>
     /// <param name="settings">More of its command line.</param>
-    public static ServerProcess StartRedis(params string[] settings)
+    public static ServerProcess StartRedis(params string[] settings) => StartPeer(RedisName, settings);
+
+    /// <summary>The same for another program with redis-server's command line.</summary>
+    public static ServerProcess StartPeer(string program, params string[] settings)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
         return new ServerProcess(
-            RedisName, port, RedisName, directory,
+            program, port, program, directory,
             ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", directory, .. settings]);
     }
 
