@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Server;
+using AkkaKv.Server.Backups;
 using AkkaKv.Server.CommandLine;
 
 SocketTuning.Apply();
@@ -15,6 +16,13 @@ root.Add(ClusterCommand.Create());
 root.Add(PingCommand.Create());
 root.Add(ImportCommand.Create());
 root.Add(ConvertCommand.Create());
+Command[] jobs = [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create()];
+foreach (var job in jobs)
+    root.Add(job);
 
 // Commands that run until a signal handle signals themselves: they have children to stop and state to write.
-return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
+var parsed = root.Parse(args);
+var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
+
+// The other commands were released with the parser's own exit code.
+return exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && jobs.Any(job => job.Name == args[0]) ? ExitCodes.WrongConfiguration : exitCode;

@@ -6,13 +6,20 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary>The options of commands that connect to a port with TLS.</summary>
 internal sealed class TlsOptions
 {
-    private readonly Option<string?> _caFile = File("--ca-file", "With TLS: who may have signed the certificate of the port.");
-    private readonly Option<string?> _certFile = File("--cert-file", "The certificate to show.");
-    private readonly Option<string?> _keyFile = File("--key-file", "Its key.");
+    private readonly string _prefix;
+    private readonly Option<string?> _caFile;
+    private readonly Option<string?> _certFile;
+    private readonly Option<string?> _keyFile;
 
     /// <summary>Adds them to a command and those below it.</summary>
-    public TlsOptions(Command command)
+    /// <param name="command">The command.</param>
+    /// <param name="prefix">The start of each option's name.</param>
+    public TlsOptions(Command command, string prefix = "--")
     {
+        _prefix = prefix;
+        _caFile = File($"{prefix}ca-file", "Connect with TLS, and trust the authorities in this file.");
+        _certFile = File($"{prefix}cert-file", "The certificate to show.");
+        _keyFile = File($"{prefix}key-file", "Its key.");
         foreach (Option option in (Option[])[_caFile, _certFile, _keyFile])
             command.Add(option);
     }
@@ -20,19 +27,30 @@ internal sealed class TlsOptions
     /// <summary>Loads the files; null: no TLS is asked for. False if one cannot be used, which has been said then.</summary>
     public bool TryLoad(ParseResult parsed, out TlsContext? tls)
     {
+        if (Load(parsed, out tls) is not { } problem)
+            return true;
+        Console.Error.WriteLine(problem);
+        return false;
+    }
+
+    /// <summary>The same, but returns the problem, or null.</summary>
+    public string? Load(ParseResult parsed, out TlsContext? tls)
+    {
         var files = new TlsSettings { CaFile = parsed.GetValue(_caFile) ?? "", CertFile = parsed.GetValue(_certFile) ?? "", KeyFile = parsed.GetValue(_keyFile) ?? "" };
         try
         {
             tls = files.TrustsSomebody ? new TlsContext(files) : null;
-            return true;
+            return null;
         }
         catch (TlsFailure failure)
         {
-            Console.Error.WriteLine($"--{failure.Setting}: {failure.Message}");
             tls = null;
-            return false;
+            return $"{_prefix}{failure.Setting}: {failure.Message}";
         }
     }
+
+    /// <summary>Whether a certificate or key is named.</summary>
+    public bool HasCertificate(ParseResult parsed) => (parsed.GetValue(_certFile) ?? parsed.GetValue(_keyFile)) is not null;
 
     private static Option<string?> File(string name, string description) => new(name) { Description = description, HelpName = "file", Recursive = true };
 }

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary><c>akkakv backup create</c>, <c>follow</c>, <c>list</c> and <c>verify</c>.</summary>
+internal sealed class BackupCommand
+{
+    private const int HoldMaxMs = 1_000;
+
+    private readonly Command _command = new("backup", "Back a cluster up, once or continuously, and inspect the archive.");
+    private readonly Argument<string> _archive = new("ARCHIVE") { Description = "A directory, or s3://bucket/prefix." };
+    private readonly StoreOption _store;
+    private readonly Option<string?> _maxPause = new("--max-pause")
+    {
+        Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; 0 gives that order up.",
+        HelpName = "duration",
+        DefaultValueFactory = _ => $"{new RecorderOptions().HoldMs}ms",
+    };
+
+    private BackupCommand()
+    {
+        _store = new StoreOption(_command);
+        AddCreate();
+        AddFollow();
+        Add(new("list", "Show the times that can be restored, and every FLUSHALL and FLUSHDB.") { _archive }, "Interrupted.", async run =>
+        {
+            var reader = await ArchiveReader.OpenAsync(run.Loop, OpenStore(run), run.Stop);
+            return JobResults.Of(await reader.ListAsync(run.Stop));
+        });
+        Add(new("verify", "Read and check every file.") { _archive }, "Interrupted. The archive was not checked completely.", async run =>
+            JobResults.Of(await ArchiveVerifier.RunAsync(run.Loop, OpenStore(run), run.Progress, run.Stop)));
+    }
+
+    public static Command Create() => new BackupCommand()._command;
+
+    private void AddCreate()
+    {
+        var retention = new Option<string?>("--retention") { Description = "Afterwards delete the single backups that are older than this.", HelpName = "duration" };
+        var command = new Command("create", "Back up all shards as of one moment, with functions and users.") { _archive, retention, _maxPause };
+        var from = new ServerOptions(command, "--from");
+        Add(command, "Interrupted. No backup was added.", async run =>
+        {
+            var options = new ArchiveOptions { RetentionMs = TimeText.ReadDuration(run.Arguments, retention) };
+            return JobResults.Of(await BackupJob.CreateAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
+        });
+    }
+
+    private void AddFollow()
+    {
+        var retention = new Option<string?>("--retention") { Description = "How far back times stay restorable.", HelpName = "duration", DefaultValueFactory = _ => "7d" };
+        var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.") { _archive, retention, _maxPause };
+        var metrics = new MetricsOption(command, "akkakv_backup");
+        var from = new ServerOptions(command, "--from");
+        Add(command, "Stopped before a point was stored.", async run =>
+        {
+            var options = new ArchiveOptions { IsContinuous = true, RetentionMs = TimeText.ReadDuration(run.Arguments, retention) };
+            using var port = metrics.Open(run);
+            try
+            {
+                await BackupJob.FollowAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
+            }
+            catch (OperationCanceledException) when (run.Stop.IsCancellationRequested)
+            {
+                // A signal is a follower's normal end.
+            }
+
+            return JobResults.OfStoppedFollower(run.Progress.CompleteUntilMs ?? throw new OperationCanceledException());
+        });
+    }
+
+    private void Add(Command command, string interrupted, Func<JobRun, Task<JobResult>> job) => _command.Add(JobRun.Attach(command, interrupted, job));
+
+    private IArchiveStore OpenStore(JobRun run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
+
+    private RecorderOptions ReadRecorderOptions(JobRun run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
+        ? new RecorderOptions { HoldMs = (int)holdMs }
+        : throw new BackupException(Failure.Usage, $"--max-pause may be {HoldMaxMs}ms at most");
+}

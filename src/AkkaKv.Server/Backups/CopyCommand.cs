@@ -1,0 +1,75 @@
+using System.CommandLine;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Copying;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary><c>akkakv copy --from ADDRESS --to ADDRESS</c>.</summary>
+internal sealed class CopyCommand
+{
+    private readonly Option<bool> _replace = new("--replace") { Description = "Delete the target's keys first." };
+    private readonly Option<bool> _cutover = new("--cutover") { Description = "Cut over as soon as the copy has caught up: pause the source's writes, compare the data, and end." };
+    private readonly Option<string?> _pause = new("--pause")
+    {
+        Description = "How long the source's writes stay paused after the cutover, while clients are pointed at the target.",
+        HelpName = "duration",
+        DefaultValueFactory = _ => "5m",
+    };
+
+    private readonly Option<string?> _workDirectory = new("--work-dir") { Description = "Where the source's snapshots and writes are buffered. The default is akkakv-copy-HOST-PORT, after --to.", HelpName = "directory" };
+    private readonly Option<bool> _promote = new("--promote") { Description = "The source is lost: make the target an ordinary cluster with the data that it has." };
+    private readonly Option<bool> _force = new("--force") { Description = "With --promote: even if the target lacks some slots' keys." };
+    private readonly Command _command;
+    private readonly MetricsOption _metrics;
+    private readonly ServerOptions _from;
+    private readonly ServerOptions _to;
+
+    private CopyCommand()
+    {
+        _command = new Command("copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
+        {
+            _replace, _cutover, _pause, _workDirectory, _promote, _force,
+        };
+        _metrics = new MetricsOption(_command, "akkakv_copy");
+        (_from, _to) = (new ServerOptions(_command, "--from"), new ServerOptions(_command, "--to"));
+        JobRun.Attach(_command, "Interrupted without a cutover. Run the same command to go on.", run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
+    }
+
+    public static Command Create() => new CopyCommand()._command;
+
+    private static string DefaultDirectory(HostPort target) => $"akkakv-copy-{target.Host.Replace(':', '-')}-{target.Port}";
+
+    private async Task<JobResult> CopyAsync(JobRun run)
+    {
+        var parsed = run.Arguments;
+        var (from, to) = (_from.Read(parsed), _to.Read(parsed));
+        var options = new CopyOptions
+        {
+            WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
+            Replaces = parsed.GetValue(_replace),
+            PauseMs = TimeText.ReadDuration(parsed, _pause) ?? 0,
+        };
+        using var port = _metrics.Open(run);
+        var job = new CopyJob(run.Loop, from, to, options, run.Progress);
+        using var triggers = new CutoverTriggers(() => run.Loop.Post(job.RequestCutover));
+        if (parsed.GetValue(_cutover))
+            job.RequestCutover();
+        else
+            triggers.ReadInput(run.Loop.Log);
+        var report = await job.RunAsync(run.Stop);
+
+        // A script that has asked for the cutover takes exit code 0 to mean that it has happened.
+        if (!report.IsCutOver && (parsed.GetValue(_cutover) || triggers.HasFired))
+            throw new OperationCanceledException();
+        return JobResults.Of(report) with { Afterwards = () => job.GuardPauseAsync(run.Stop) };
+    }
+
+    private async Task<JobResult> PromoteAsync(JobRun run)
+    {
+        if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
+            throw new BackupException(Failure.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
+        await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), acceptsIncomplete: run.Arguments.GetValue(_force), run.Stop);
+        return new JobResult(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
+    }
+}

@@ -1,0 +1,63 @@
+using System.CommandLine;
+using AkkaKv.Backup;
+using AkkaKv.Node;
+using AkkaKv.Platform;
+using AkkaKv.Server.CommandLine;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary>One run of <c>backup</c>, <c>restore</c> or <c>copy</c> on the real machine: signals stop it, its progress is shown, and its failure becomes an exit code.</summary>
+internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress Progress, CancellationToken Stop)
+{
+    /// <summary>Makes a job the command's action, and adds <c>--json</c>.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="interrupted">The message for a job that a signal has ended early.</param>
+    /// <param name="job">Runs on the loop.</param>
+    public static Command Attach(Command command, string interrupted, Func<JobRun, Task<JobResult>> job)
+    {
+        var json = new Option<bool>("--json") { Description = "Print progress and result as JSON, one object per line." };
+        command.Add(json);
+        command.SetAction(async (parsed, _) =>
+        {
+            var output = new JobOutput(parsed.GetValue(json));
+            var loop = new ToolLoop(Machine.Real, output);
+            var stop = new CancellationTokenSource();
+            using var signals = new StopSignals();
+            using var stopping = signals.Token.Register(() => loop.Post(stop.Cancel));
+            var run = new JobRun(parsed, loop, new JobProgress(), stop.Token);
+            return await loop.RunAsync(async () =>
+            {
+                var result = await run.WatchAsync(job, output, interrupted);
+                output.End(result);
+                await result.Afterwards();
+                return result.ExitCode;
+            });
+        });
+        return command;
+    }
+
+    private async Task<JobResult> WatchAsync(Func<JobRun, Task<JobResult>> job, JobOutput output, string interrupted)
+    {
+        try
+        {
+            var meter = new ProgressMeter(Progress, Loop.NowMs);
+            var running = job(this);
+            while (await Task.WhenAny(running, Loop.DelayAsync(output.ProgressIntervalMs, CancellationToken.None)) != running)
+                output.Show(meter.Read(Loop.NowMs, Loop.Machine.Clock.UnixMs()));
+            return await running;
+        }
+        catch (BackupException failure)
+        {
+            return JobResult.Failed((int)failure.Failure, failure.Message);
+        }
+        catch (OperationCanceledException) when (Stop.IsCancellationRequested)
+        {
+            return JobResult.Failed(ExitCodes.Interrupted, interrupted);
+        }
+        catch (Exception defect)
+        {
+            output.Error(defect, "Unexpected failure");
+            return JobResult.Failed(ExitCodes.Failed, defect.Message);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Http;
+using AkkaKv.Server.Metrics;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary><c>--metrics</c>: an HTTP port with the lag of a job that runs until it is stopped.</summary>
+internal sealed class MetricsOption
+{
+    private readonly Option<string?> _address = new("--metrics") { Description = "Serve the lag for Prometheus at /metrics on this address.", HelpName = "host:port" };
+    private readonly string _prefix;
+
+    public MetricsOption(Command command, string prefix)
+    {
+        _prefix = prefix;
+        command.Add(_address);
+    }
+
+    /// <summary>Null without the option.</summary>
+    public HttpPort? Open(JobRun run)
+    {
+        if (run.Arguments.GetValue(_address) is not { } text)
+            return null;
+        if (!HostPort.TryParse(text, out var address))
+            throw new BackupException(Failure.Usage, $"--metrics: expected host:port, found '{text}'");
+        var startedAtMs = run.Loop.Machine.Clock.UnixMs();
+        try
+        {
+            return new HttpPort(address.Host, address.Port, path => run.Loop.RunAsync(() => Task.FromResult(path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics"))));
+        }
+        catch (Exception e) when (e is SocketException or PortException or FormatException)
+        {
+            throw new BackupException(Failure.Usage, $"--metrics: cannot listen on {address}: {e.Message}");
+        }
+    }
+
+    private HttpResponse Describe(JobRun run, long startedAtMs)
+    {
+        var (metrics, untilMs) = (new PrometheusText(), run.Progress.CompleteUntilMs);
+
+        // A job that never gets its first point must raise the same alert as one that falls behind.
+        var lagMs = Math.Max(0, run.Loop.Machine.Clock.UnixMs() - (untilMs ?? startedAtMs));
+        metrics.Gauge($"{_prefix}_lag_seconds", "Age of the newest complete point, or of this process before the first one.", lagMs / 1000.0);
+        metrics.Gauge($"{_prefix}_last_point_timestamp_seconds", "Unix time of the newest complete point; 0 before the first one.", (untilMs ?? 0) / 1000.0);
+        return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics.ToString()));
+    }
+}

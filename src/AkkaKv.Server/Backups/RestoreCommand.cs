@@ -1,0 +1,58 @@
+using System.CommandLine;
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Restoring;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary><c>akkakv restore SOURCE… --to ADDRESS</c>.</summary>
+internal static class RestoreCommand
+{
+    public static Command Create()
+    {
+        var source = new Argument<string[]>("SOURCE") { Description = "An archive (a directory or s3://bucket/prefix), RDB files, or a directory of them.", Arity = ArgumentArity.OneOrMore };
+        var at = new Option<string?>("--at") { Description = "The time to restore, as 2026-03-01T14:05:09Z or Unix time. The default is the newest.", HelpName = "time" };
+        var replace = new Option<bool>("--replace") { Description = "Delete the target's keys first; with --match, only those that match." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Check the files and the target, say what would happen, and change nothing." };
+        var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
+        var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
+        var store = new StoreOption(command);
+        var to = new ServerOptions(command, "--to");
+        return JobRun.Attach(command, "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
+        {
+            var (parsed, sources) = (run.Arguments, run.Arguments.GetRequiredValue(source));
+            var files = FindFiles(sources);
+            var options = new RestoreOptions
+            {
+                AtMs = parsed.GetValue(at) is { } time ? ReadTime(time) : null,
+                Replaces = parsed.GetValue(replace),
+                IsDryRun = parsed.GetValue(dryRun),
+                Match = parsed.GetValue(match) is { } pattern ? Encoding.UTF8.GetBytes(pattern) : null,
+                Description = sources[0],
+            };
+            return JobResults.Of(files.Count > 0
+                ? await RestoreJob.FromFilesAsync(run.Loop, files, to.Read(parsed), options, run.Progress, run.Stop)
+                : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), to.Read(parsed), options, run.Progress, run.Stop));
+        });
+    }
+
+    private static long ReadTime(string text) =>
+        TimeText.ParseTime(text) ?? throw new BackupException(Failure.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
+
+    /// <summary>The RDB files that the arguments name; none for an archive.</summary>
+    private static List<string> FindFiles(string[] sources)
+    {
+        if (sources is [var url] && StoreOption.IsUrl(url))
+            return [];
+        if (sources is [var directory] && Directory.Exists(directory))
+        {
+            // An archive has folders, and an RDB file that somebody has left beside them must not be restored in its place.
+            var entries = new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
+            return entries.Any(entry => entry is DirectoryInfo) ? [] : [.. entries.Where(entry => entry.Extension == ".rdb").Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
+        }
+
+        return sources.FirstOrDefault(path => !File.Exists(path)) is { } missing
+            ? throw new BackupException(Failure.Usage, $"There is no {(missing.StartsWith('-') ? $"option {missing.Split('=')[0]}" : $"file {missing}")}. Name one archive, or RDB files")
+            : [.. sources.Select(path => Path.GetFullPath(path))];
+    }
+}
