@@ -10,7 +10,7 @@ internal sealed class BaseReplay : RdbKeyReader
 {
     /// <summary>A larger value goes in parts, because one RESTORE would stall the target.</summary>
     private const int WholeValueBytesMax = 256 * 1024;
-    private const int StepsPerSlice = 64;
+    private const int StepsPerSlice = 16;
 
     private readonly KeyWriter _writer;
     private readonly OutputBuffer _output = new();

@@ -35,17 +35,18 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         {
             foreach (var shard in to.Shards)
                 stale = stale.Except(await ContinueAsync(from, shard, stop));
-            var held = stale.Intersect(new SlotSet(from.Shards.SelectMany(shard => shard.Slots.Ranges)));
+            var held = stale.Intersect(SlotsOf(from));
             if (!held.IsEmpty)
                 await target.ClearAsync(held, null, stop);
         }
 
-        await FillAsync(to, stale, stop);
+        await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
     }
 
     /// <summary>Writes a point's keys into some empty slots, and commits them with the point's functions.</summary>
     public async Task FillAsync(RestorePoint point, SlotSet slots, CancellationToken stop)
     {
+        // A shard that has lost keys may have lost functions, too.
         if (!slots.IsEmpty)
             _sentLibraries = null;
         while (true)
@@ -64,6 +65,8 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         foreach (var passed in _states.Keys.Except(point.Shards.Select(shard => (shard.ChainId, shard.Offset))).ToList())
             _states.Remove(passed);
     }
+
+    private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
 
     /// <summary>Follows the log for the slots that were in the same history before, and returns them.</summary>
     private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
@@ -122,9 +125,8 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
 
     private async Task<LibrarySet> FindLibrariesAsync(RestorePoint point, CancellationToken stop)
     {
-        // A shard without slots may have missed an update, so its versions come last.
         var libraries = LibrarySet.Empty;
-        foreach (var shard in point.Shards.OrderBy(shard => shard.Slots.IsEmpty))
+        foreach (var shard in point.Shards)
             libraries = libraries.Union((await FindStateAsync(shard, stop)).Libraries);
         return libraries;
     }

@@ -19,6 +19,11 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
             shards.Add(chain.Shard);
         }
 
+        var warnings = new List<string>();
+        if (!missing.IsEmpty)
+            warnings.Add($"No shard served the slots {missing} at that time. They stay empty.");
+        if (!point.IsOrdered)
+            warnings.Add("The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
         progress.Begin("verifying", bytes);
         using var check = new CheckingTarget(loop, databases);
         var libraries = await replayer.CheckAsync(point, check, stop);
@@ -31,7 +36,7 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
             BaseKeys = check.Counts.Keys,
             LogWrites = check.Counts.Writes,
             Libraries = libraries.Count,
-            Warnings = missing.IsEmpty ? [] : [$"No shard served the slots {missing} at that time. They stay empty."],
+            Warnings = warnings,
         };
     }
 

@@ -28,7 +28,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
             throw new BackupException(Failure.Usage, $"The archive has nothing as old as {Format(at)}. Choose a time from {Format((after ?? newest).TimeMs)} to {Format(newest.TimeMs)}");
         }
 
-        if (after is null || after.TimeMs - at > GapMinMs)
+        if (after is null || after.TimeMs - at > GapMinMs || await HidesFlushAsync(before, after, stop))
         {
             Warnings.Add(after is null
                 ? $"The archive ends at {Format(before.TimeMs)}, before the requested time. Later writes are missing."
@@ -38,7 +38,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
 
         for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
         {
-            if (next.IsOrdered)
+            if (next.IsOrdered && !await HidesFlushAsync(before, next, stop))
                 return next;
         }
 
@@ -99,6 +99,27 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
+    /// <summary>Whether a chain has ended behind a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be left out.</summary>
+    private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
+    {
+        var ended = earlier.Shards.ToList();
+        foreach (var shard in later.Shards)
+        {
+            if (await LogPath.FindAsync(archive, earlier, shard, stop) is { } path)
+                ended.Remove(path.Start);
+        }
+
+        foreach (var shard in ended)
+        {
+            if ((await archive.FindChainAsync(shard.ChainId, stop)).Events.Any(it => IsUnwanted(it) && it.TimeMs <= later.TimeMs))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool IsUnwanted(DatabaseEvent change) => change.Command != "SWAPDB" && change.TimeMs >= atMs;
+
     private async Task<bool> HasFlushAsync(RestorePoint point, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
@@ -116,7 +137,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
         var chain = await archive.FindChainAsync(position.ChainId, stop);
         return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
 
-        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => it.Command != "SWAPDB" && it.TimeMs >= atMs && it.Offset < position.Offset) is { } flush
+        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.Offset < position.Offset) is { } flush
             ? position with { ChainId = log.Id, Offset = flush.Offset }
             : null;
     }

@@ -26,12 +26,15 @@ internal sealed class RedisServer : IDisposable
     public static RedisServer Start(string? folder = null, params string[] arguments) => StartWith(configurationFile: null, folder, arguments);
 
     /// <summary>The same with a configuration file, over which the arguments stand.</summary>
-    public static RedisServer StartWith(string? configurationFile, string? folder, params string[] arguments)
+    public static RedisServer StartWith(string? configurationFile, string? folder, params string[] arguments) => StartProgram("redis-server", configurationFile, folder, arguments);
+
+    /// <summary>The same with another version, or with Valkey.</summary>
+    public static RedisServer StartProgram(string program, string? configurationFile, string? folder, params string[] arguments)
     {
         folder ??= Directory.CreateTempSubdirectory("akkakv-redis-").FullName;
         var port = FreePort();
         var process = Run(
-            "redis-server", [.. configurationFile is null ? (string[])[] : [configurationFile], "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--loglevel", "warning", .. arguments]);
+            program, [.. configurationFile is null ? (string[])[] : [configurationFile], "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--loglevel", "warning", .. arguments]);
         var server = new RedisServer(process, port, folder);
         var started = Stopwatch.StartNew();
         while (server.Cli("PING") != "PONG")

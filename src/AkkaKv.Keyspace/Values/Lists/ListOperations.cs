@@ -45,7 +45,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes;
+    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IPartOperations.AlwaysWalkedFromBytes;
 
     public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
 

@@ -9,6 +9,9 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// </summary>
 internal unsafe interface IPartOperations : IStructureOperations
 {
+    /// <summary>A value of this size is walked even if it has few elements, so that no RESTORE exceeds the limit of an argument.</summary>
+    const long AlwaysWalkedFromBytes = 64 * 1024 * 1024;
+
     /// <summary>Whether copying or visiting the structure in one piece would take long: then snapshots walk it.</summary>
     bool IsWorthWalking(EntryBlock entry);
 

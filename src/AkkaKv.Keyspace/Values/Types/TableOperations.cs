@@ -29,7 +29,7 @@ internal abstract unsafe class TableOperations : TypeOperations, IPartOperations
 
     public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
 
-    public bool IsWorthWalking(EntryBlock entry) => TableOf(entry)->Count >= WalkedFromElements;
+    public bool IsWorthWalking(EntryBlock entry) => TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IPartOperations.AlwaysWalkedFromBytes;
 
     public uint* SnapshotLinkOf(EntryBlock entry) => &TableOf(entry)->SnapshotLink;
 

@@ -1,0 +1,161 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Restoring;
+using AkkaKv.Backup.Stores;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(output)
+{
+    private const string Archive = "/archive";
+
+    private static readonly RestoreOptions MatchingUsers = new() { Match = "user:*"u8.ToArray(), Replaces = true };
+
+    [Fact]
+    public void The_time_of_a_flush_restores_all_keys_or_the_matching_ones_into_other_shards()
+    {
+        Start(SingleServer);
+        var target = StartAnother(Sharded(2));
+        Do(World, "SET user:flushed 1");
+        var progress = new JobProgress();
+        var follower = Tool.Start((loop, stop) =>
+            BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions { IsContinuous = true }, progress, stop));
+        Await("the first point", () => progress.CompleteUntilMs is not null);
+        Do(World, "FLUSHDB", "SADD a 1", "SADD b 2", "SUNIONSTORE tmp a b", "RENAME tmp user:1", "MSET user:2 old other old");
+        var expected = DataOf(World);
+        Do(World, "FLUSHALL");
+        var flushedMs = Tool.UnixMs;
+        Await("a point after the flush", () => progress.CompleteUntilMs > flushedMs);
+        Stop(follower);
+        var atMs = Run(async (loop, stop) =>
+        {
+            var reader = await ArchiveReader.OpenAsync(loop, new DirectoryStore(loop, Archive), stop);
+            var newest = (await reader.FindPointsAsync(long.MaxValue, stop)).Before!;
+            return (await reader.FindChainAsync(newest.Shards[0].ChainId, stop)).Events[^1].TimeMs;
+        });
+
+        Assert.True(Restore(target, new() { AtMs = atMs }).EndsBeforeFlush);
+        Assert.Equal(expected, DataOf(target));
+
+        Do(target, "DEL a", "SET other new");
+        expected = DataOf(target);
+        Do(target, "DEL user:1", "SET user:2 new", "SET user:3 new");
+        Restore(target, MatchingUsers with { AtMs = atMs });
+        Assert.Equal(expected, DataOf(target));
+    }
+
+    [Fact]
+    public void Users_and_functions_are_added_and_only_replace_overwrites_or_removes_them()
+    {
+        Start(SingleServer);
+        var target = StartAnother(SingleServer with { HasPassword = true });
+        Do(World, "SET a 1", "ACL SETUSER new on >secret ~a* +get (~b* +set)", "ACL SETUSER both on nopass ~source");
+        Do(target, "ACL SETUSER both on nopass ~target");
+        foreach (var (cluster, name) in ((ClusterWorld, string)[])[(World, "theirs"), (target, "ours")])
+            AwaitReply(name, EntryOf(cluster), "FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
+        Create();
+
+        var report = Restore(target, new());
+        Assert.Equal(["new"], report.Users);
+        Assert.Equal(["both", "default"], report.SkippedUsers.Select(user => user.Split(' ')[0]));
+        Assert.Equal(Rules(World, "new"), Rules(target, "new"));
+        Assert.Equal(2, Call(EntryOf(target), "FUNCTION", "LIST").Items.Count);
+
+        Assert.Equal(["both", "new"], Restore(target, new() { Replaces = true }).Users);
+        Assert.Equal(Rules(World, "both"), Rules(target, "both"));
+        Assert.Single(Call(EntryOf(target), "FUNCTION", "LIST").Items);
+
+        string Rules(ClusterWorld cluster, string user) => string.Join(' ', Call(EntryOf(cluster), "ACL", "GETUSER", user).Items.Skip(2));
+    }
+
+    [Fact]
+    public void An_interrupted_restore_lets_only_the_same_kind_of_restore_remove_keys()
+    {
+        Start(SingleServer);
+        Do(World, "MSET user:1 old other old");
+        Create();
+        Do(World, "MSET user:1 new other new");
+        Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Restore(World, new())).Failure);
+        Assert.Equal(2, Restore(World, new() { Replaces = true, IsDryRun = true }).BaseKeys);
+
+        var progress = new JobProgress();
+        var interrupted = StartRestore(World, MatchingUsers, progress);
+        while (progress.Phase != "restoring" && !interrupted.HasEnded)
+            World.Run(1);
+        interrupted.Kill();
+
+        foreach (var other in (RestoreOptions[])[new(), new() { Match = "*"u8.ToArray() }])
+            Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
+
+        // A backup of the marked server must not carry the mark into its own target.
+        Assert.Equal(1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
+        Assert.Equal(2, Restore(World, MatchingUsers with { Replaces = false }).Keys);
+        Assert.Equal(["old", "new"], Call(Node(1), "MGET", "user:1", "other").Items.Select(value => value.Text));
+    }
+
+    [Fact]
+    public void Of_two_files_the_one_with_more_keys_of_a_slot_wins_and_expired_keys_are_left_out()
+    {
+        Start(SingleServer);
+        Do(World, "MSET {a}1 owner {a}2 owner {b}1 leftover", "SET expiring 1 EX 5");
+        var first = Save("/first.rdb");
+        Do(World, "FLUSHALL", "MSET {a}1 leftover {b}1 owner {b}2 owner");
+        var second = Save("/second.rdb");
+        World.Run(6_000);
+
+        var report = RestoreFiles(new() { Replaces = true }, first, second);
+
+        Assert.Equal((4, 1), (report.Keys, report.ExpiredKeys));
+        Assert.Contains("same slots", Assert.Single(report.Warnings));
+        Assert.All(Call(Node(1), "MGET", "{a}1", "{a}2", "{b}1", "{b}2").Items, value => Assert.Equal("owner", value.Text));
+    }
+
+    [Fact]
+    public void A_damaged_or_missing_file_is_refused_by_name_before_anything_is_written()
+    {
+        Start(SingleServer);
+        Do(World, "SET a old");
+        var sound = Save("/sound.rdb");
+        string[] unusable = [Save("/cut.rdb", bytes => bytes[..^3]), Save("/changed.rdb", bytes => [.. bytes[..^10], (byte)'x', .. bytes[^9..]]), "/missing.rdb"];
+        Do(World, "SET a new");
+        var expected = DataOf(World);
+
+        foreach (var path in unusable)
+        {
+            var failure = Assert.Throws<BackupException>(() => RestoreFiles(new() { Replaces = true }, sound, path));
+            Assert.Equal(Failure.Damaged, failure.Failure);
+            Assert.Contains(path, failure.Message);
+        }
+
+        Assert.Equal(expected, DataOf(World));
+    }
+
+    private void Do(ClusterWorld cluster, params string[] lines) => Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
+
+    private void Create() => Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
+
+    private ToolProcess<RestoreReport> StartRestore(ClusterWorld target, RestoreOptions options, JobProgress progress) =>
+        Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryStore(loop, Archive), AccessTo(target), options, progress, stop));
+
+    private RestoreReport Restore(ClusterWorld target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));
+
+    private RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
+        Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));
+
+    /// <summary>Copies a fresh dump of the server to the tool's disk.</summary>
+    private string Save(string path, Func<byte[], byte[]>? change = null)
+    {
+        Do(World, "SAVE");
+        var bytes = Encoding.Latin1.GetBytes(ReadFile(Node(1), PathOf(Node(1), "dump.rdb")));
+        Run((loop, _) => loop.OffloadAsync(() =>
+        {
+            using var file = loop.Machine.Disk.Open(path, FileMode.Create, FileAccess.Write);
+            file.Write(change?.Invoke(bytes) ?? bytes, 0);
+        }));
+        return path;
+    }
+}

@@ -1,0 +1,47 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Tests.Backups.Replay;
+
+/// <summary>Chains and points that a test puts together. It hands out bytes in pieces that end inside of commands.</summary>
+internal sealed class MemoryArchive : IArchiveReader
+{
+    private const int PieceBytes = 997;
+
+    private readonly Dictionary<string, (Chain Chain, byte[] Base, List<byte> Log)> _chains = [];
+
+    public List<RestorePoint> Points { get; } = [];
+
+    public int BaseReads { get; private set; }
+
+    /// <summary>Adds a chain whose base stands at the present end of a stream, and returns its id. Both lists may grow later.</summary>
+    public string Add(byte[] rdb, List<byte> stream, List<DatabaseEvent> events, string? replaces = null)
+    {
+        var id = $"chain-{_chains.Count}";
+        _chains[id] = (new Chain(id, id, stream.Count, rdb.Length, new StreamPosition("", long.MaxValue, 0), replaces, events), rdb, stream);
+        return id;
+    }
+
+    public Task<(RestorePoint? Before, RestorePoint? After)> FindPointsAsync(long timeMs, CancellationToken stop) =>
+        Task.FromResult((Points.FindLast(point => point.TimeMs <= timeMs), Points.Find(point => point.TimeMs >= timeMs)));
+
+    public Task<Chain> FindChainAsync(string chainId, CancellationToken stop) => _chains.TryGetValue(chainId, out var found)
+        ? Task.FromResult(found.Chain with { Events = [.. found.Chain.Events.Where(it => it.Offset >= found.Chain.BaseOffset)] })
+        : throw new BackupException(Failure.Damaged, $"{chainId} is missing");
+
+    public string NameOfBase(string chainId) => $"{chainId}.rdb";
+
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, CancellationToken stop)
+    {
+        BaseReads++;
+        return Cut(_chains[chainId].Base);
+    }
+
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop)
+    {
+        Assert.InRange(fromOffset, _chains[chainId].Chain.BaseOffset, toOffset);
+        return Cut([.. _chains[chainId].Log[(int)fromOffset..(int)toOffset]]);
+    }
+
+    private static IAsyncEnumerable<ReadOnlyMemory<byte>> Cut(byte[] bytes) => bytes.Chunk(PieceBytes).Select(piece => (ReadOnlyMemory<byte>)piece).ToAsyncEnumerable();
+}

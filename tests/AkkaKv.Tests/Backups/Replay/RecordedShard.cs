@@ -1,0 +1,61 @@
+using System.Buffers;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Backups.Replay;
+
+/// <summary>An engine whose snapshots and stream go into an archive.</summary>
+internal sealed class RecordedShard(MemoryArchive archive)
+{
+    private readonly List<byte> _stream = [];
+    private readonly List<DatabaseEvent> _events = [];
+    private string? _chainId;
+    private int _streamDatabase;
+
+    public TestNode Node { get; } = new();
+
+    public ShardPosition At(SlotSet? slots = null) => new(_chainId!, _stream.Count, slots ?? SlotSet.All);
+
+    public void Do(params string[] lines)
+    {
+        foreach (var words in lines.Select(line => line.Split(' ')))
+            Assert.False(Call(words).IsError, string.Join(' ', words));
+    }
+
+    public RespValue Call(params string[] words)
+    {
+        if (words[0] is "SWAPDB" or "FLUSHALL")
+            _events.Add(new DatabaseEvent(words[0], _stream.Count, Node.NowMs, "", [.. words.Skip(1).Select(int.Parse)]));
+        var reply = Node.Do(words);
+        _stream.AddRange(Node.Replication.PropagatedBytes);
+        foreach (var select in Node.Replication.TakePropagated().Where(line => line.StartsWith("SELECT ", StringComparison.Ordinal)))
+            _streamDatabase = int.Parse(select["SELECT ".Length..]);
+        return reply;
+    }
+
+    /// <summary>Adds commands to the stream without executing them.</summary>
+    public void Append(params string[] lines)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        foreach (var line in lines)
+            RequestWriter.Write(output, line.Split(' '));
+        _stream.AddRange(output.WrittenSpan);
+    }
+
+    public void TakeBase(bool continues = true)
+    {
+        using var snapshot = Node.Store.TryBeginSnapshot()!;
+        var output = new ArrayBufferWriter<byte>();
+        var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, new RdbReplicationFacts(_streamDatabase, new string('a', 40), _stream.Count))
+        {
+            FunctionLibraries = [.. Node.Engine.Definitions.GetFunctionLibraries()],
+        };
+        var dump = new StoreDump(snapshot, output, preamble);
+        while (!dump.IsFinished)
+            dump.Continue(int.MaxValue);
+        _chainId = archive.Add(output.WrittenSpan.ToArray(), _stream, _events, continues ? _chainId : null);
+    }
+}

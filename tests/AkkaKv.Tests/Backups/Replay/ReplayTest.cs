@@ -1,0 +1,98 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Keyspace;
+using AkkaKv.Node;
+using AkkaKv.Persistence;
+using AkkaKv.Slots;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Backups.Replay;
+
+/// <summary>Two source shards, each with an empty base, and a target.</summary>
+public abstract class ReplayTest : IDisposable
+{
+    private RestorePoint? _held;
+
+    protected ReplayTest()
+    {
+        (Source, Other, Replayer) = (new RecordedShard(Archive), new RecordedShard(Archive), CreateReplayer());
+        Source.TakeBase();
+        Other.TakeBase();
+    }
+
+    private protected ToolLoop Loop { get; } = new(Machine.Real, new NoLog());
+
+    private protected MemoryArchive Archive { get; } = new();
+
+    private protected EngineTarget Target { get; } = new();
+
+    private protected RecordedShard Source { get; }
+
+    private protected RecordedShard Other { get; }
+
+    private protected Replayer Replayer { get; set; }
+
+    /// <summary>The target's keys as "a=1 b=2", if all are strings in database 0.</summary>
+    private protected string Strings =>
+        string.Join(' ', KeysOf(Target.Node).Select(it => Encoding.Latin1.GetString(it.Key)).Order(StringComparer.Ordinal).Select(key => $"{key}={Target.Node.Do("GET", key).Text}"));
+
+    public void Dispose()
+    {
+        Source.Node.Dispose();
+        Other.Node.Dispose();
+        Target.Node.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    internal static List<(int Database, byte[] Key, string Description)> KeysOf(TestNode node)
+    {
+        var keys = new List<(int, byte[], string)>();
+        for (var (index, cursor) = (0, 0UL); index < node.Store.DatabaseCount; index += cursor == 0 ? 1 : 0)
+        {
+            cursor = node.Store[index].Scan(cursor, ref index, (ref int database, Entry entry) =>
+                keys.Add((database, entry.Key.ToArray(), $"{database} {Encoding.Latin1.GetString(entry.Key)} {entry.ExpireAtMs} {DataDigest.OfValue(entry)}")));
+        }
+
+        return keys;
+    }
+
+    private protected static SlotSet SlotsOf(params string[] keys) => new(keys.Select(key => KeySlot.Of(Encoding.Latin1.GetBytes(key))).Select(slot => new SlotRange(slot, slot)));
+
+    private protected Replayer CreateReplayer(byte[]? match = null) => new(Loop, Archive, Target, new JobProgress()) { Match = match };
+
+    private protected async Task AdvanceAsync(params ShardPosition[] shards) => _held = await Loop.RunAsync(async () =>
+    {
+        var point = new RestorePoint(0, shards, IsOrdered: true, []);
+        await Replayer.AdvanceAsync(_held, point, default);
+        return point;
+    });
+
+    private protected void AssertTargetEqualsSource(Func<byte[], bool>? isWanted = null) => Assert.Equal(
+        KeysOf(Source.Node).Where(it => isWanted?.Invoke(it.Key) ?? true).Select(it => it.Description).Order(),
+        KeysOf(Target.Node).Select(it => it.Description).Order());
+
+    private sealed class NoLog : ILog
+    {
+        public void Debug(string format, params object?[] arguments)
+        {
+        }
+
+        public void Info(string format, params object?[] arguments)
+        {
+        }
+
+        public void Warning(string format, params object?[] arguments)
+        {
+        }
+
+        public void Error(string format, params object?[] arguments)
+        {
+        }
+
+        public void Error(Exception cause, string format, params object?[] arguments)
+        {
+        }
+    }
+}
