@@ -85,14 +85,17 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
         _dropped.Dispose();
     }
 
-    /// <summary>The writer of a single backup has done its own retries when it throws.</summary>
-    private bool MayRetry(BackupException failure) => _stream is null ? run.MayRetry(failure) : failure.IsTransient && (run.IsContinuous || _storingSince is null);
+    /// <summary>The writer throws only after its own retries. A follower then takes a failed base again, but a failed append is final.</summary>
+    private bool MayRetry(BackupException failure) =>
+        _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
     /// <summary>A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.</summary>
     private async Task StoreBaseAsync(ObserverLink link, PendingStream stream, StreamPosition start, CancellationToken dropped)
     {
         feed.BeginBase(master);
+        _storingSince = run.Loop.NowMs;
         using var writer = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset);
+        _storingSince = null;
         feed.BytesLeft = link.EstimatedBytes;
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);
         feed.BytesLeft = 0;

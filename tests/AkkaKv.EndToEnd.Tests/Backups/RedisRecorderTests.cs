@@ -1,0 +1,116 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Servers;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Node;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Backups;
+
+namespace AkkaKv.EndToEnd.Tests.Backups;
+
+/// <summary>The recorder at masters that have no CHECKPOINT.</summary>
+public sealed class RedisRecorderTests : IDisposable
+{
+    /// <summary>The slot of key "b", which the first master has.</summary>
+    private const int Slot = 3300;
+
+    private readonly ToolLoop _loop = new(Machine.Real, new SilentLog());
+    private readonly CheckingWriter _archive = new();
+    private readonly CancellationTokenSource _stop = new();
+    private Task _following = Task.CompletedTask;
+
+    public void Dispose() => _loop.Post(_stop.Cancel);
+
+    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [InlineData(Peer.Redis70Server, "yes")]
+    [InlineData(Peer.Redis88Server, "no")]
+    [InlineData(Peer.ValkeyServer, "yes")]
+    public async Task A_master_is_recorded_across_a_broken_link_and_WAIT_does_not_count_the_recorder(string server, string isDiskless)
+    {
+        using var source = new CopySource(Peer.Of(server));
+        var port = await source.StartServerAsync("--repl-diskless-sync", isDiskless);
+        using var client = await RespConnection.OpenAsync(port);
+        if (server != Peer.Redis70Server)
+            await CallAsync(port, "HSETEX", "hash", "EX", "1000", "FIELDS", "1", "field", "value");
+        await FollowAsync(port);
+
+        await client.CallAsync("INCR", "counter");
+        await AwaitPointAsync();
+        Assert.Equal(0, (await client.CallAsync("WAIT", "1", "300")).Integer);
+        await client.CallAsync("CLIENT", "KILL", "TYPE", "replica");
+        await client.CallAsync("INCR", "counter");
+        await client.CallAsync("flushall");
+        var point = await AwaitPointAsync();
+
+        Assert.Equal(2, await ReadAsync(() => _archive.Count(point, "counter")));
+        Assert.Equal("FLUSHALL", await ReadAsync(() => Assert.Single(Assert.Single(_archive.Resumable).Events).Command));
+    }
+
+    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [Trait(Suites.Name, Suites.Long)]
+    [InlineData(Peer.Redis70Server)]
+    [InlineData(Peer.Redis88Server)]
+    [InlineData(Peer.ValkeyServer)]
+    public async Task A_cluster_has_points_after_migrations_and_in_a_pause_but_none_while_a_slot_is_split(string server)
+    {
+        using var source = new CopySource(Peer.Of(server));
+        await source.StartClusterAsync();
+        var (first, second) = (source.Ports[0], source.Ports[1]);
+        var (firstId, secondId) = (await CallAsync(first, "CLUSTER", "MYID"), await CallAsync(second, "CLUSTER", "MYID"));
+        await CallAsync(first, "SET", "{b}moved", "1");
+        var before = await FollowAsync(first);
+
+        await CallAsync(second, "CLUSTER", "SETSLOT", $"{Slot}", "IMPORTING", firstId);
+        await CallAsync(first, "CLUSTER", "SETSLOT", $"{Slot}", "MIGRATING", secondId);
+        await CallAsync(first, "MIGRATE", "127.0.0.1", $"{second}", "{b}moved", "0", "30000");
+        await Eventually.TrueAsync("the key in a log", () => ReadAsync(() => _archive.HasLogged("moved")));
+        await CallAsync(second, "CLUSTER", "SETSLOT", $"{Slot}", "NODE", secondId);
+        await CallAsync(first, "CLUSTER", "SETSLOT", $"{Slot}", "NODE", secondId);
+
+        Assert.NotEqual(OwnerAt(before), OwnerAt(await AwaitPointAsync()));
+        Assert.False(await ReadAsync(() => _archive.Points.Exists(point => OwnerAt(point) == OwnerAt(before) && _archive.Count(point, "moved") > 0)));
+
+        if (server != Peer.Redis70Server)
+        {
+            await (server == Peer.ValkeyServer
+                ? CallAsync(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{Slot}", $"{Slot}", "NODE", firstId)
+                : CallAsync(first, "CLUSTER", "MIGRATION", "IMPORT", $"{Slot}", $"{Slot}"));
+            await Eventually.TrueAsync("the atomic migration back", async () => OwnerAt(await AwaitPointAsync()) == OwnerAt(before));
+
+            // The first master has deleted the key once, and imported it once.
+            Assert.Equal(2, await ReadAsync(() => _archive.Count(before with { Shards = [_archive.Points[^1].Shards[0]] }, "moved")));
+        }
+
+        await CallAsync(first, "CLIENT", "PAUSE", "600000", "WRITE");
+        Assert.False((await AwaitPointAsync()).IsOrdered);
+    }
+
+    private static string OwnerAt(RestorePoint point) => point.Shards.Single(shard => shard.Slots.Has(Slot)).ChainId;
+
+    private static async Task<string> CallAsync(int port, params string[] command)
+    {
+        var reply = await RespConnection.OnceAsync(port, command);
+        Assert.False(reply.IsError, reply.Text);
+        return reply.Text;
+    }
+
+    private Task<RestorePoint> FollowAsync(int port)
+    {
+        var access = new ServerAccess { Address = new HostPort("127.0.0.1", port) };
+        _following = ReadAsync(() => new Recorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token)).Unwrap();
+        return AwaitPointAsync();
+    }
+
+    private Task<RestorePoint> AwaitPointAsync()
+    {
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return Eventually.ResultAsync("a restore point", () =>
+        {
+            Assert.Null(_following.Exception);
+            return ReadAsync(() => _archive.Points.Find(point => point.TimeMs > nowMs));
+        });
+    }
+
+    private Task<T> ReadAsync<T>(Func<T> read) => _loop.RunAsync(() => Task.FromResult(read()));
+}
