@@ -34,6 +34,9 @@ internal sealed class PlannedFailover(ClusterWorld world, Convergence convergenc
         if (convergence.AskAll("INFO", "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
             return;
 
+        // The bases of a backup count as full resynchronisations, too.
+        var hasNodeAsked = false;
+        world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));
         var fullSyncs = CountFullSyncs();
         var link = world.Cli.Connect(master, Topology.DataPort);
         Write(link);
@@ -54,7 +57,7 @@ internal sealed class PlannedFailover(ClusterWorld world, Convergence convergenc
                 throw new InvariantViolation("handover", $"{master.Name} had counted to {_acknowledged}, and {host.Name} has {reply}");
         }
 
-        if (CountFullSyncs() - fullSyncs is > 0 and var more)
+        if (CountFullSyncs() - fullSyncs is > 0 and var more && hasNodeAsked)
             throw new InvariantViolation("handover", $"{more} nodes needed a full resynchronisation");
     }
 

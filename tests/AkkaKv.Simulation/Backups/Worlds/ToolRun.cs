@@ -37,6 +37,9 @@ internal abstract class ToolRun
 
     protected Ledger Ledger { get; }
 
+    /// <summary>Whether a node of the source has been given the files of another cluster. A tool that asks it would mean that cluster.</summary>
+    private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
+
     /// <summary>Null: the world has no tool.</summary>
     public static ToolRun? Draw(ulong seed, ClusterWorld source, LossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
     {
@@ -71,7 +74,7 @@ internal abstract class ToolRun
 
     /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
     protected ServerAccess DrawAccess(ClusterWorld cluster) =>
-        ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
+        ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
 
     /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>
     protected void Supervise<T>(Func<ToolProcess<T>> start, Func<ToolProcess<T>, bool> isDone)
