@@ -48,6 +48,14 @@ internal sealed class ArchiveFiles(ToolLoop loop, IArchiveStore store, bool retr
         return bytes;
     }
 
+    /// <summary>Throws unless the file exists and has its size.</summary>
+    public async Task ProbeAsync(string folder, StoredFile file, CancellationToken stop)
+    {
+        var name = $"{folder}/{file.Name}";
+        using var download = new ResumingDownload(this, name);
+        CheckLength(name, file, await download.OpenAsync(stop));
+    }
+
     /// <summary>Reads and checks a small file. The caller may return the array to the shared pool.</summary>
     public async Task<ArraySegment<byte>> ReadAsync(string folder, StoredFile file, CancellationToken stop)
     {

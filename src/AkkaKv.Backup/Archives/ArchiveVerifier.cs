@@ -68,19 +68,21 @@ internal sealed class ArchiveVerifier
         return new VerifyReport(_fileCount, _bytes, _points, [.. _problems.Distinct()], _leftovers.ConvertAll(_files.PathOf));
     }
 
-    private Task<Manifest?> CheckSpareAsync(BackupFolder backup)
+    private async Task CheckSpareAsync(BackupFolder backup)
     {
-        return backup.ReadAsync(ReadAsync, _stop);
-
-        async Task<Manifest?> ReadAsync(Manifest manifest) => await backup.ReadSpareAsync(_stop) ?? (backup.IsContinuous && manifest.NewestPoint() is not null
-            ? throw _files.Missing($"{ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence)} or an earlier spare")
-            : null);
+        // A running follower replaces the spare all the time.
+        var manifest = backup.Manifest;
+        if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null && !await backup.HasChangedAsync(manifest, _stop)
+            && backup.FindNewest(ArchiveNames.SparePrefix) is null)
+        {
+            throw _files.Missing($"{ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence)} or an earlier spare");
+        }
     }
 
     private async Task FindLeftoversAsync(BackupFolder backup)
     {
         var found = await Leftovers.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
-        var spare = backup.Entries.Files.Max(file => ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix));
+        var spare = backup.FindNewest(ArchiveNames.SparePrefix);
         _leftovers.AddRange([.. Leftovers.Beside(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }
 

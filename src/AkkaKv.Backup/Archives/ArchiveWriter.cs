@@ -71,7 +71,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
         var backup = await ManifestCommits.BeginAsync(files, options, stop);
         var writer = new ArchiveWriter(files, backup, options);
-        writer.Resumable = await StoreTasks.MapAsync(backup.Manifest.Chains, chain => writer.Reader.FindChainAsync(chain.Id, stop));
+        writer.Resumable = [.. (await StoreTasks.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<Chain>()];
         files.Retries.RepeatsRefusals = options.IsContinuous;
         if (backup.Manifest.Run > 1)
             writer._committer.Sweep();
@@ -160,6 +160,22 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 
     /// <summary>Stops writing. What was not flushed may be lost.</summary>
     public void Dispose() => _closed.Cancel();
+
+    /// <summary>A log is useless without its base, which a lifecycle rule of the store may have deleted.</summary>
+    private async Task<Chain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
+    {
+        try
+        {
+            await _files.ProbeAsync(ArchiveNames.FolderOf(chain.Id), chain.Base, stop);
+            return await Reader.FindChainAsync(chain.Id, stop);
+        }
+        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        {
+            _files.Loop.Log.Warning("{0} The shard {1} gets a new base.", e.Message, chain.Shard);
+            EndChain(chain.Id);
+            return null;
+        }
+    }
 
     private async Task RunAsync()
     {

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Archives;
 /// <summary>One backup of an archive, as of the newest manifest that was read or written. Backups share no files.</summary>
 internal sealed class BackupFolder(ArchiveFiles files, string name)
 {
-    private const int LoadAttempts = 20;
+    private const int Attempts = 20;
     private const int SuccessorsTried = 8;
 
     public string Name => name;
@@ -58,7 +58,8 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     /// <summary>Runs a read again if it has failed because a writer has replaced or deleted files meanwhile.</summary>
     public async Task<T> ReadAsync<T>(Func<Manifest, Task<T>> read, CancellationToken stop)
     {
-        for (string? lastProblem = null; ;)
+        string? lastProblem = null;
+        for (var attempt = 1; attempt <= Attempts; attempt++)
         {
             var manifest = Manifest;
             try
@@ -72,6 +73,8 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
                 lastProblem = e.Message;
             }
         }
+
+        throw TooSlow();
     }
 
     /// <summary>Loads the newest manifest, and tells whether it is another one.</summary>
@@ -91,11 +94,13 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         return found?.Id == chainId ? found : null;
     }
 
-    private long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
+    public long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
+
+    private BackupException TooSlow() => new(Failure.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
 
     private async Task<Manifest> ReadNewestAsync(CancellationToken stop)
     {
-        for (var attempt = 1; attempt <= LoadAttempts; attempt++)
+        for (var attempt = 1; attempt <= Attempts; attempt++)
         {
             Entries = await files.ListAsync(name, stop);
             var spare = FindNewest(ArchiveNames.SparePrefix);
@@ -115,7 +120,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             }
         }
 
-        throw new BackupException(Failure.Unreachable, $"The manifest in {files.PathOf(name)} is replaced faster than it can be read. Try again, or stop the follower.");
+        throw TooSlow();
     }
 
     /// <summary>Over a slow link, each listing is out of date when it arrives.</summary>

@@ -1,8 +1,8 @@
-using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Authentication;
 using AkkaKv.Backup;
 using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 
 namespace AkkaKv.Server.Backups;
@@ -28,9 +28,10 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
         {
             return await Task.Run(() => call(_client.Value, limit.Token), stop);
         }
-        catch (Exception e) when (Explain(e) is var (failure, reason))
+        catch (Exception e)
         {
             stop.ThrowIfCancellationRequested();
+            (Failure failure, string reason) = Explain(e);
             throw new BackupException(failure, $"Cannot {verb} s3://{bucket}/{key}: {reason.TrimEnd('.')}.");
         }
     }
@@ -41,17 +42,18 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
             _client.Value.Dispose();
     }
 
-    private static (Failure Failure, string Reason)? Explain(Exception error) => error switch
+    private static (Failure Failure, string Reason) Explain(Exception error) => error switch
     {
         OperationCanceledException or TimeoutException => (Failure.Unreachable, "the server does not answer"),
         _ when error.GetBaseException() is AuthenticationException tls => (Failure.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
-        HttpRequestException or IOException or WebException or AmazonUnmarshallingException => (Failure.Unreachable, error.Message),
         AmazonServiceException refusal => Explain(refusal),
         AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) => (Failure.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
+        ProfileNotFoundException or ProcessAWSCredentialException => (Failure.Denied, "the AWS profile is missing or gives no credentials. Check AWS_PROFILE"),
         AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
             (Failure.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
-        AmazonClientException => (Failure.Unreachable, error.Message),
-        _ => null,
+
+        // The SDK lets many more types through. A follower should outlast them all.
+        _ => (Failure.Unreachable, error.Message),
     };
 
     private static (Failure Failure, string Reason) Explain(AmazonServiceException refusal)
