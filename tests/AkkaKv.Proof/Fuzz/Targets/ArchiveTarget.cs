@@ -1,0 +1,60 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Proof.Fuzz.Targets;
+
+/// <summary>The manifest of an archive, behind a right checksum. It is refused, or it names only files in the archive and can be written and read again.</summary>
+internal sealed class ArchiveTarget : IFuzzTarget
+{
+    public const string TargetName = "archive";
+
+    /// <inheritdoc/>
+    public string Name => TargetName;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Words => ["null", "[]", "{}", "\"\"", "-1", "1e9", "9223372036854775807", "../", "/", "\\\\", "\\n", "\\ud800", "_", "16384", "\"pages\":[],", "\"rows\":[[]],"];
+
+    /// <inheritdoc/>
+    public byte[] Generate(Random random)
+    {
+        string id = ArchiveNames.ChainId(ArchiveNames.Follower, ArchiveNames.Serial(1, random.Next()), "0123abcd");
+        var file = new StoredFile($"{ArchiveNames.Serial(1, 2)}.resp", random.Next(1, 100), "00");
+        PageLink[] pages = random.Next(2) == 0 ? [] : [new PageLink(file, 0, 1, 2)];
+        var chain = new StoredChain(id, "shard", 0, file, new StreamPosition("id", file.Bytes, 0), new(pages, [new Segment(0, file)]), new([], [new DatabaseEvent("FLUSHDB", 0, 1, "", [0])]));
+        RestorePoint[] points = [.. Enumerable.Range(0, random.Next(4)).Select(i => new RestorePoint(i, [new ShardPosition(id, i, SlotSet.All)], i > 0, [$"user {i / 2}"]))];
+        var manifest = new Manifest(1, 1, "0123abcd", "", new(pages, points), new([], [new Period(0, 1, 1)]), [chain], new([], random.Next(2) == 0 ? [] : [chain]));
+        return Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(ManifestJson.Write(manifest)).Split(',', 2)[1]);
+    }
+
+    /// <inheritdoc/>
+    public void Run(byte[] input)
+    {
+        Manifest manifest;
+        try
+        {
+            manifest = Read(ManifestJson.AddChecksum(input));
+        }
+        catch (BackupException)
+        {
+            return;
+        }
+        foreach (StoredChain chain in manifest.Chains.Concat(manifest.EndedChains.Items))
+        {
+            StoredFile[] files = [chain.Base, .. chain.Log.Items.Select(segment => segment.File), .. chain.Log.Pages.Select(page => page.File)];
+            if (files.Any(file => $"{ArchiveNames.FolderOf(chain.Id)}/{file.Name}".Split('/', '\\') is not [not ("" or ".."), "chains", not "..", not ".."]))
+                throw new FuzzFindingException($"a file of {chain.Id} lies outside of its folder");
+        }
+        byte[] written = ManifestJson.Write(manifest);
+        if (!written.AsSpan().SequenceEqual(ManifestJson.Write(Read(written))))
+            throw new FuzzFindingException("the manifest changes when it is written and read");
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+    }
+
+    private static Manifest Read(byte[] bytes) => ManifestJson.Read<Manifest>("manifest", bytes, ListKinds.IsValid);
+}

@@ -1,0 +1,60 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Stores;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Simulation.Backups.Archives;
+
+/// <summary>A store whose calls take time, and fail before or after they have had their effect.</summary>
+internal sealed class UnreliableStore(ToolLoop loop, IArchiveStore store) : IArchiveStore
+{
+    public double FailureRate { get; set; }
+
+    public long LatencyMs { get; set; }
+
+    public int Calls { get; private set; }
+
+    public string Location => store.Location;
+
+    public Task<FolderEntries> ListAsync(string folder, CancellationToken stop) => CallAsync(() => store.ListAsync(folder, stop));
+
+    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) => CallAsync(() => store.TryCreateAsync(name, bytes, stop));
+
+    public IUpload BeginUpload(string name) => store.BeginUpload(name);
+
+    public async Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop)
+    {
+        await DisturbAsync();
+        return await store.OpenAsync(name, offset, stop) is { } download ? new Download(this, download) : null;
+    }
+
+    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop) => store.DeleteAsync(names, stop);
+
+    public Task DeleteFolderAsync(string folder, CancellationToken stop) => store.DeleteFolderAsync(folder, stop);
+
+    private async Task<T> CallAsync<T>(Func<Task<T>> call)
+    {
+        Calls++;
+        await DisturbAsync();
+        var result = await call();
+        await DisturbAsync();
+        return result;
+    }
+
+    private async Task DisturbAsync()
+    {
+        if (LatencyMs > 0)
+            await loop.DelayAsync(LatencyMs, CancellationToken.None);
+        if (loop.Machine.Random.NextDouble() < FailureRate)
+            throw new BackupException(Failure.Unreachable, "The store does not answer.");
+    }
+
+    private sealed class Download(UnreliableStore store, IDownload download) : IDownload
+    {
+        public long Length => download.Length;
+
+        public Task<int> ReadAsync(Memory<byte> buffer, CancellationToken stop) =>
+            store.CallAsync(() => download.ReadAsync(store.FailureRate > 0 ? buffer[..Math.Min(buffer.Length, 20_000)] : buffer, stop));
+
+        public void Dispose() => download.Dispose();
+    }
+}
