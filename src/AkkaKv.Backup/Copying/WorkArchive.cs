@@ -10,6 +10,9 @@ internal sealed class WorkArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
 
+    /// <summary>Of equal points the archive keeps one a second, which may be older than the applied one.</summary>
+    private const long KeptBeforeMs = 2_000;
+
     private readonly ToolLoop _loop;
     private readonly ArchiveWriter _writer;
     private readonly long _formerRunEndMs;
@@ -35,9 +38,10 @@ internal sealed class WorkArchive : IAsyncDisposable
         return new WorkArchive(loop, writer);
     }
 
+    /// <summary>The archive may have kept only an earlier point with the same offsets.</summary>
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
-        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point) == name
-            ? point
+        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point with { TimeMs = timeMs }) == name
+            ? point with { TimeMs = timeMs }
             : throw new BackupException(Failure.Damaged, "The work directory does not have the point at which the copy was stopped");
 
     public void Record(CopySide source)
@@ -49,7 +53,7 @@ internal sealed class WorkArchive : IAsyncDisposable
 
     public void RequestRebase() => _recorder?.RequestRebase();
 
-    public void KeepFrom(RestorePoint point) => _writer.KeepFromMs = point.TimeMs;
+    public void KeepFrom(RestorePoint point) => _writer.KeepFromMs = point.TimeMs - KeptBeforeMs;
 
     /// <summary>Waits until this run's newest stored point meets a condition; null after the timeout. Throws if the recorder has failed.</summary>
     public async Task<RestorePoint?> WaitAsync(Func<RestorePoint, bool> isWanted, long timeoutMs, CancellationToken stop)
