@@ -28,21 +28,21 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
             throw new BackupException(Failure.Usage, $"The archive has nothing as old as {Format(at)}. Choose a time from {Format((after ?? newest).TimeMs)} to {Format(newest.TimeMs)}");
         }
 
-        if (after is null || after.TimeMs - at > GapMinMs || await HidesFlushAsync(before, after, stop))
+        if (after is null || !await IsNearAsync(before, after, stop) || await HidesFlushAsync(before, after, stop))
         {
             Warnings.Add(after is null
                 ? $"The archive ends at {Format(before.TimeMs)}, before the requested time. Later writes are missing."
                 : $"The archive has no point between {Format(before.TimeMs)} and {Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
-            return await CutAsync(before, stop);
+            return await CutAsync(before, before, stop);
         }
 
         for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
         {
-            if (next.IsOrdered && !await HidesFlushAsync(before, next, stop))
+            if (next.IsOrdered && await IsNearAsync(before, next, stop) && !await HidesFlushAsync(before, next, stop))
                 return next;
         }
 
-        return await CutAsync(after, stop);
+        return await CutAsync(after, before, stop);
     }
 
     private static string Format(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
@@ -50,21 +50,33 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(Failure.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>Ends each chain of a point before its first flush.</summary>
-    private async Task<RestorePoint> CutAsync(RestorePoint point, CancellationToken stop)
+    /// <summary>
+    /// Whether a later point may stand for the time. Each chain must end soon after it, at the point or at a flush. A point that continues nothing is another backup, which may have the accident.
+    /// </summary>
+    private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
-        // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
-        var clean = point;
-        while (await HasFlushAsync(clean, stop))
+        var continues = later.TimeMs == atMs;
+        foreach (var shard in later.Shards)
         {
-            EndsBeforeFlush = true;
-            if ((await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is not { } earlier || clean.TimeMs - earlier.TimeMs > 2 * GapMinMs)
-                break;
-            clean = earlier;
+            if (later.TimeMs - atMs > GapMinMs && await FindFlushAsync(shard, stop, withinMs: GapMinMs) is null)
+                return false;
+            continues = continues || await LogPath.FindAsync(archive, before, shard, stop) is not null;
         }
 
+        return continues;
+    }
+
+    /// <summary>Ends each chain of a point before its first flush.</summary>
+    private async Task<RestorePoint> CutAsync(RestorePoint point, RestorePoint before, CancellationToken stop)
+    {
+        EndsBeforeFlush = await HasFlushAsync(point, stop);
         if (!EndsBeforeFlush)
             return point;
+
+        // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
+        var clean = before;
+        while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
+            clean = earlier;
         var flushed = SlotSet.None;
         var cuts = new List<(ShardPosition Position, SlotSet FormerSlots)>();
         foreach (var shard in point.Shards)
@@ -132,12 +144,12 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
     }
 
     /// <summary>The position of the first flush to be left out, if this position includes one. A new base may have its effect already.</summary>
-    private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop)
+    private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);
         return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
 
-        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.Offset < position.Offset) is { } flush
+        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
             ? position with { ChainId = log.Id, Offset = flush.Offset }
             : null;
     }

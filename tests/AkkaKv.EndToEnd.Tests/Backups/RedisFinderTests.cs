@@ -139,17 +139,4 @@ public sealed class RedisFinderTests : IDisposable
         await AwaitAsync("", port, "PING");
         return process;
     }
-
-    private sealed class SilentLog : ILog
-    {
-        public void Debug(string format, params object?[] arguments) { }
-
-        public void Info(string format, params object?[] arguments) { }
-
-        public void Warning(string format, params object?[] arguments) { }
-
-        public void Error(string format, params object?[] arguments) { }
-
-        public void Error(Exception cause, string format, params object?[] arguments) { }
-    }
 }

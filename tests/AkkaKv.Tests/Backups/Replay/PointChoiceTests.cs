@@ -54,6 +54,31 @@ public sealed class PointChoiceTests : ReplayTest
     }
 
     [Fact]
+    public async Task A_flush_in_a_gap_is_restored_up_to_its_time()
+    {
+        AddPoint(1_000, Source.At());
+        Source.Node.NowMs = 5_000;
+        Source.Do("SET before 1", "FLUSHALL");
+        AddPoint(20_000, Source.At());
+
+        Assert.True((await RestoreAsync(4_000)).EndsBeforeFlush);
+        Assert.Equal("before=1", Strings);
+    }
+
+    [Fact]
+    public async Task A_later_single_backup_is_not_used_however_near_it_is()
+    {
+        Source.Do("SET a good");
+        AddPoint(1_000, Source.At());
+        Source.Do("SET a bad");
+        Source.TakeBase(continues: false);
+        AddPoint(1_500, Source.At());
+
+        await RestoreAsync(1_400);
+        Assert.Equal("a=good", Strings);
+    }
+
+    [Fact]
     public async Task A_slot_that_moves_around_a_flush_is_taken_from_the_point_before()
     {
         Source.Do("MSET a 1 b 1");
