@@ -30,6 +30,9 @@ internal sealed record BackupPlan
     /// <inheritdoc cref="ScratchClient"/>
     public bool HasScratchClient { get; init; }
 
+    /// <summary>The copy ends with <c>--promote</c> during faults, instead of a cutover.</summary>
+    public bool HasPromotion { get => field && Job == Copy && Target.HasQuorum; init; }
+
     /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
     public IEnumerable<string> Features =>
     [
@@ -40,6 +43,7 @@ internal sealed record BackupPlan
         Target.HasQuorum ? "target-quorum" : "target-no-quorum",
         .. Job == Follow && Archive.RetentionMs is not null ? (string[])["retention"] : [],
         .. HasScratchClient ? (string[])["flushes"] : [],
+        .. HasPromotion ? (string[])["promotion"] : [],
     ];
 
     /// <summary>Null: the world has no tool. Bulk traffic would take too long to archive and replay.</summary>
@@ -59,6 +63,7 @@ internal sealed record BackupPlan
             Recorder = new RecorderOptions { HoldMs = holdMs, RebaseMinBytes = random.Pick(10_000, 100_000, 64 << 20), RebaseAfterMs = random.Pick<long?>(null, null, 7_000) },
             Archive = new ArchiveOptions { IsContinuous = true, RetentionMs = random.Pick<long?>(null, null, 5_000, 20_000) },
             HasScratchClient = random.Chance(0.6) && source.DataTuning.Contains("keyspace.databases=16"),
+            HasPromotion = random.Chance(0.3),
         };
     }
 

@@ -17,6 +17,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
     private bool _replaces;
     private bool _wantsCutover;
     private bool _isCutOver;
+    private bool _isPromoting;
 
     private TargetCluster Target => _target ?? throw new InvalidOperationException("The target is not started.");
 
@@ -27,7 +28,8 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         Supervise(() => Tool.Start(CopyAsync, "copy"), ended =>
         {
             _replaces |= ended.Thrown is BackupException { Failure: Failure.InUse or Failure.Different };
-            return _isCutOver = ended.HasSucceeded && ended.GetResult().IsCutOver;
+            _isCutOver = ended.HasSucceeded && ended.GetResult().IsCutOver;
+            return _isCutOver || _isPromoting;
         });
     }
 
@@ -54,6 +56,26 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
     {
         Recover();
         Ledger.IsPaused = false;
+        _replaces = false;
+        if (Plan.HasPromotion)
+            Promote();
+        else
+            CutOver();
+    }
+
+    /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
+    protected override bool IsExpected(BackupException failure, long startedAtMs)
+    {
+        return failure.IsTransient
+            || (_isPromoting && failure.Failure == Failure.InUse)
+            || (Says("work directory") && Faults.WereOnSince(startedAtMs))
+            || (Says("--replace") && (_wantsCutover || Source.Workload.MayHaveLostSince(0) || Target.World.Workload.MayHaveLostSince(0)));
+
+        bool Says(string text) => failure.Message.Contains(text, StringComparison.Ordinal);
+    }
+
+    private void CutOver()
+    {
         _wantsCutover = true;
         _job!.RequestCutover();
 
@@ -78,14 +100,31 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
             ExpectEqualData("the copy", Target);
     }
 
-    /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
-    protected override bool IsExpected(BackupException failure, long startedAtMs)
+    /// <summary>The copy may be dead or alive. A target that is promoted without --force has all that the copy has reported.</summary>
+    private void Promote()
     {
-        return failure.IsTransient
-            || (Says("work directory") && Faults.WereOnSince(startedAtMs))
-            || (Says("--replace") && (_wantsCutover || Source.Workload.MayHaveLostSince(0) || Target.World.Workload.MayHaveLostSince(0)));
+        var (startedAtMs, reportedMs) = (Source.Queue.NowMs, _progress.CompleteUntilMs!.Value);
+        BeginFaults();
+        Source.Run(Random.Between(500, 5_000));
+        (_isPromoting, reportedMs) = (true, _progress.CompleteUntilMs ?? reportedMs);
+        Await("start of the copy", () => Tool.Running.Any());
+        if (Random.Chance(0.5))
+            Tool.CutPower();
 
-        bool Says(string text) => failure.Message.Contains(text, StringComparison.Ordinal);
+        bool? isPromoted = null;
+        Supervise(
+            () => Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, DrawAccess(Target.World), stop), "promote"),
+            ended => (isPromoted = ended.HasSucceeded ? true : ended.Thrown is BackupException { Failure: Failure.InUse } ? false : null) is not null);
+        Source.RunUntil(() => isPromoted is not null, Random.Between(2_000, 8_000));
+        Heal();
+        Target.Recover();
+        Await("end of the promotion", () => isPromoted is not null);
+        Source.Count(isPromoted == true ? "promotions" : "refused promotions");
+        if (isPromoted == false || Target.World.Workload.MayHaveLostSince(startedAtMs))
+            return;
+        Await("end of the copy", () => !Tool.Running.Any());
+        Ledger.Check("the promoted target", Ledger.Read(Target.World), TrueMsOf(reportedMs) - 1, long.MaxValue, isOrdered: false);
+        Target.ExpectRelease("the promotion");
     }
 
     private Task<CopyReport> CopyAsync(ToolLoop loop, CancellationToken stop)

@@ -50,6 +50,13 @@ internal sealed class TargetCluster
         World.MoveChecker.AwaitEnd();
     }
 
+    /// <summary>A node that stays in import-mode would let nothing expire as a master.</summary>
+    public void ExpectRelease(string what)
+    {
+        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]) is { } importing)
+            throw new InvariantViolation("release", $"after {what}, {importing} is still in import-mode");
+    }
+
     /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
     {

@@ -125,10 +125,6 @@ internal abstract class ToolRun
         }
 
         Source.Count("targets with equal data");
-        foreach (var node in target.World.DataHosts)
-        {
-            if (ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }])
-                throw new InvariantViolation("release", $"after {what}, {node} is still in import-mode");
-        }
+        target.ExpectRelease(what);
     }
 }
