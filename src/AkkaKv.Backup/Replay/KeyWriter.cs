@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Buffers.Binary;
 using System.Buffers.Text;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Table;
@@ -81,7 +83,8 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
             throw new NotSupportedException($"SORT has made {NewerKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
         var databaseAt = StreamCommand.DatabaseArgument(row, command);
         var isAsking = row.Name == "restore-asking";
-        if (databaseAt == 0 && !isAsking && !selection.HasInputs)
+        var (payloadAt, droppedAt) = (StreamCommand.PayloadWithoutChecksum(row, command), StreamCommand.ForeignJustId(row, command));
+        if ((databaseAt, payloadAt, droppedAt) == (0, 0, 0) && !isAsking && !selection.HasInputs)
         {
             target.Write(Use(database), command);
             return;
@@ -95,7 +98,9 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
                 _request.Add(selection.NameOf(command[_keys[key++].Position]));
             else if (i == databaseAt)
                 Add(Use(StreamCommand.Number(command[i])));
-            else
+            else if (i == payloadAt)
+                AddWithChecksum(command[i]);
+            else if (i != droppedAt)
                 _request.Add(command[i]);
         }
 
@@ -138,6 +143,15 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
     {
         _request.Clear();
         _request.Add(name);
+    }
+
+    private void AddWithChecksum(ReadOnlySpan<byte> payload)
+    {
+        var copy = ArrayPool<byte>.Shared.Rent(payload.Length);
+        payload.CopyTo(copy);
+        BinaryPrimitives.WriteUInt64LittleEndian(copy.AsSpan(payload.Length - sizeof(ulong)), Crc64.Append(0, payload[..^sizeof(ulong)]));
+        _request.Add(copy.AsSpan(0, payload.Length));
+        ArrayPool<byte>.Shared.Return(copy);
     }
 
     private void Add(long number)

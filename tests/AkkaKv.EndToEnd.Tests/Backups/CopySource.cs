@@ -44,8 +44,8 @@ internal sealed class CopySource(Peer peer) : IDisposable
 
     public async Task RunClusterToolAsync(params string[] arguments)
     {
-        var (exitCode, output) = await TestProcess.RunAsync(peer.Cli, ["--cluster", .. arguments, "--cluster-yes"]);
-        Assert.True(exitCode == 0, output);
+        using var tool = TestProcess.Start(peer.Cli, ["--cluster", .. arguments, "--cluster-yes"]);
+        Assert.True(await tool.EndAsync(TimeSpan.FromSeconds(90)) == 0, tool.Output);
     }
 
     public void Kill(int port)

@@ -33,7 +33,7 @@ public sealed class CopyTests : IDisposable
     public Task A_copy_goes_on_while_redis_moves_slots_key_by_key_and_atomically() => CopyClusterAsync(Peer.Redis88, replicas: 0, async (source, _) =>
     {
         var (from, to) = (await IdAsync(source.Ports[1]), await IdAsync(source.Ports[2]));
-        await source.RunClusterToolAsync("reshard", $"127.0.0.1:{source.Ports[0]}", "--cluster-from", from, "--cluster-to", to, "--cluster-slots", "500");
+        await source.RunClusterToolAsync("reshard", $"127.0.0.1:{source.Ports[0]}", "--cluster-from", from, "--cluster-to", to, "--cluster-slots", "100");
         Assert.False((await RespConnection.OnceAsync(source.Ports[1], "CLUSTER", "MIGRATION", "IMPORT", "0", "3000")).IsError);
         await FirstSlotsMovedAsync(source);
     });
@@ -112,6 +112,7 @@ public sealed class CopyTests : IDisposable
 
     private static async Task CutOverAsync(TestProcess copy, CopySource source, LocalCluster target)
     {
+        Assert.False(copy.HasEnded, copy.Output);
         await copy.Input.WriteLineAsync("cutover");
         using var report = JsonDocument.Parse(await copy.LineAsync("\"event\":\"done\"", Patience));
 

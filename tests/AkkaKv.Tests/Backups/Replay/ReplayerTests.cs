@@ -135,6 +135,17 @@ public sealed class ReplayerTests : ReplayTest
     }
 
     [Fact]
+    public async Task A_migrated_payload_needs_no_checksum()
+    {
+        Other.Do("SET f x");
+        Source.Append($"RESTORE f 0 {Encoding.Latin1.GetString([.. Other.Call("DUMP", "f").Bytes[..^8], .. new byte[8]])}");
+
+        await AdvanceAsync(Source.At(SlotSet.All));
+
+        Assert.Equal("f=x", Strings);
+    }
+
+    [Fact]
     public async Task Commands_of_slot_migrations_are_translated_and_those_without_data_are_skipped()
     {
         Source.Append("MSETEX 5 a 1 b 1 c 1 d 1 e 1 KEEPTTL", "PING", "REPLCONF GETACK *", "PUBLISH a m", "SPUBLISH a m", "CONFIG SET maxmemory 1", "ACL DELUSER u", "SCRIPT FLUSH");
