@@ -31,9 +31,9 @@ internal sealed class SingleMasterChoice(HostPort given)
         if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(Knows))
             return best;
 
-        // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then.
+        // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id meanwhile.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;
-        return masters.Find(node => node.ReplicationId == history && node.ClusterId.Length == 0);
+        return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }
 
     public void Remember(NodeView master, IReadOnlyList<NodeView> views)

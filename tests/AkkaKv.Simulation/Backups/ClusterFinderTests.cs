@@ -90,6 +90,23 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         Await("the id", () => _found!.ClusterId == Info(Node(1), "replication", "cluster_id"));
     }
 
+    [Fact]
+    public void A_cluster_that_was_last_seen_without_an_id_is_found_after_a_restart()
+    {
+        Launch(new ClusterOptions { NodesPerShard = 1, Routers = 0, HasQuorum = false, AppendFsync = null });
+        Kill(World.SentinelHosts.Last());
+        KeepFinding(Node(1));
+        Assert.Equal("", _found!.ClusterId);
+        Tool.Running.Single().Pause();
+
+        Kill(Node(1));
+        Restart(Node(1), World.SentinelHosts.Last());
+        AwaitClusterId();
+        Tool.Running.Single().Resume();
+
+        Await("the id", () => _found!.ClusterId == Info(Node(1), "replication", "cluster_id"));
+    }
+
     private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
 
     private void KeepFinding(Host entry)
