@@ -24,6 +24,15 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
     }
 
     [Fact]
+    public void Users_that_the_source_repeats_after_a_snapshot_are_no_writes()
+    {
+        StartBoth(new() { AppendFsync = null });
+        Assert.Equal("OK", Ask(From, "ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@read"));
+
+        CutOver(Follow());
+    }
+
+    [Fact]
     public void Masters_of_both_sides_may_die_during_the_comparison()
     {
         StartBoth(Sharded(2), Sharded(2));
