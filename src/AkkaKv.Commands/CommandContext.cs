@@ -295,7 +295,10 @@ public sealed class CommandContext
     }
 
     /// <summary>Whether the running command removes a key, or fields of it, that it finds expired. A write must, even while the slot is handed over.</summary>
-    internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) ? Engine.Owns(key) : Engine.Expiry.Decides(key));
+    internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
+
+    /// <summary>A reader of a copy must remove nothing: the source may have renewed the key already.</summary>
+    private bool ReadsCopy() => Settings.ImportMode && ReadingForms.OnlyReads(Row, Args);
 
     private bool IsOrMissing(Entry entry, DataType type)
     {

@@ -42,7 +42,11 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
     }
 
     /// <summary>Cuts over as soon as the target has caught up. Safe from any thread.</summary>
-    public void RequestCutover() => loop.Post(() => _cutoverAtMs = Math.Min(_cutoverAtMs, loop.NowMs + (progress.Phase == "starting" ? 0 : CutoverDelayMs)));
+    public void RequestCutover() => loop.Post(() =>
+    {
+        _cutoverAtMs = Math.Min(_cutoverAtMs, loop.NowMs + (progress.Phase == "starting" ? 0 : CutoverDelayMs));
+        loop.Log.Info("The cutover begins when the copy has caught up.");
+    });
 
     /// <summary>Runs until the cutover or a stop. Both return a report.</summary>
     public async Task<CopyReport> RunAsync(CancellationToken stop)
@@ -85,7 +89,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
     {
         var sourceName = await IdentifySourceAsync(stop);
         using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = sourceName }, stop);
-        var standby = new Standby(loop, target, sourceName, options.Replaces, progress);
+        var standby = new Standby(loop, target, sourceName, options, progress);
         var suspendedAt = await standby.AdmitAsync(stop);
         using var directory = await WorkDirectory.LockAsync(loop, options.WorkDirectory);
         try

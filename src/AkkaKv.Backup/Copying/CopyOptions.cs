@@ -9,6 +9,9 @@ internal sealed record CopyOptions
     /// <summary>Whether the first load may remove whatever the target holds.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>With <see cref="Replaces"/>: even a standby's keys, although the source seems to have lost its data.</summary>
+    public bool Forces { get; init; }
+
     /// <summary>How long the source's writes stay paused after the cutover.</summary>
     public long PauseMs { get; init; }
 }

@@ -34,7 +34,7 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
                 throw new BackupException(
                     Failure.InUse,
                     $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. The target is unchanged. "
-                    + "Run 'akkakv copy --promote' to use the target, or add --replace to copy the source as it is.");
+                    + "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.");
             }
         }
     }

@@ -51,7 +51,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
         }
         catch (BackupException e)
         {
-            loop.Log.Warning("A pause of {0} will last until its timeout, or until you send CLIENT UNPAUSE: {1}", master.Address, e.Message);
+            loop.Log.Warning("If {0} is paused, that will last until its timeout, or until you send CLIENT UNPAUSE: {1}", master.Address, e.Message);
         }
     }
 

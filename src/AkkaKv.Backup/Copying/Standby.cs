@@ -8,9 +8,9 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="loop">The loop.</param>
 /// <param name="target">The target.</param>
 /// <param name="sourceName">The description in the marks of every copy from this source.</param>
-/// <param name="replaces">Whether the first load may remove anything.</param>
+/// <param name="options">What the first load may remove.</param>
 /// <param name="progress">The job's progress.</param>
-internal sealed class Standby(ToolLoop loop, ClusterTarget target, string sourceName, bool replaces, JobProgress progress)
+internal sealed class Standby(ToolLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
 {
     public const string Job = "copy";
 
@@ -29,8 +29,8 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
     /// <summary>How often a point was applied.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Whether the operator has allowed the next step to remove anything.</summary>
-    public bool MayReplace => replaces && !HasBegun;
+    /// <summary>Whether the operator has allowed the next step to remove anything. At a standby, --replace may be left over from its first start.</summary>
+    public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
     /// <summary>Changes whenever slots are rebuilt.</summary>
     public long Clears => _marking.Clears;
@@ -46,9 +46,9 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
             return own.SuspendedAt;
         if (former?.Mark is not null && _state.Mark is null)
             throw new BackupException(Failure.InUse, "The target's marks are gone, as after a promotion. This copy has stopped, because clients may be using it.");
-        if (!replaces && _state.Mark is { } mark)
+        if (!options.Replaces && _state.Mark is { } mark)
             throw new BackupException(Failure.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
-        if (!replaces && _state.Keys > 0)
+        if (!options.Replaces && _state.Keys > 0)
             throw new BackupException(Failure.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
         return null;
     }

@@ -17,6 +17,8 @@ internal sealed class UserCopy(ToolLoop loop, ITarget target)
             return;
         foreach (var name in before.Select(NameOf).Except(now.Select(NameOf)).Except(state.ProtectedUsers))
             await target.BroadcastAsync(new OwnedArguments("ACL"u8.ToArray(), "DELUSER"u8.ToArray(), Encoding.Latin1.GetBytes(name)), stop);
+        if (before.Count == 0 && state.Users.Except(now.Select(NameOf)).Except(state.ProtectedUsers).ToList() is [_, ..] own)
+            loop.Log.Warning("The target keeps users that the source lacks: {0}. Remove those that were deleted at the source.", string.Join(", ", own));
         var users = new UserRestore(now, state, replaces: true);
         await users.ApplyAsync(target, stop);
         foreach (var skipped in users.Skipped.Where(_warnings.Add))

@@ -90,7 +90,11 @@ internal sealed class BaseReplay : RdbKeyReader
     private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
     {
         if (!_writer.Selection.Needs(key))
+        {
+            _writer.Skip(key, exists: true);
             return false;
+        }
+
         if (expireAtMs != Database.NoExpiry && expireAtMs < DropsExpiredAtMs)
         {
             ExpiredKeys++;

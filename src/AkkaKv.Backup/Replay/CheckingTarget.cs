@@ -1,4 +1,6 @@
+using System.Text;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
@@ -19,6 +21,19 @@ internal sealed class CheckingTarget(ToolLoop loop, int databases) : ITarget, ID
     public long[]? KeysBySlot { get; init; }
 
     public bool IsFull => false;
+
+    /// <summary>The marks that a restore into the source has set and not removed.</summary>
+    public HashSet<string> RestoreMarks { get; } = [];
+
+    public void NoteMark(ReadOnlySpan<byte> key, bool exists)
+    {
+        if (!ImportMarks.IsOfRestore(key))
+            return;
+        if (exists)
+            RestoreMarks.Add(Encoding.Latin1.GetString(key));
+        else
+            RestoreMarks.Remove(Encoding.Latin1.GetString(key));
+    }
 
     public void CountKey(int database, ReadOnlySpan<byte> key)
     {
@@ -47,7 +62,12 @@ internal sealed class CheckingTarget(ToolLoop loop, int databases) : ITarget, ID
 
     public ValueTask MakeRoomAsync(CancellationToken stop) => ValueTask.CompletedTask;
 
-    public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => Task.CompletedTask;
+    public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
+    {
+        if (database is null or 0)
+            RestoreMarks.RemoveWhere(key => slots.Has(KeySlot.Of(Encoding.Latin1.GetBytes(key))));
+        return Task.CompletedTask;
+    }
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => Task.CompletedTask;
 

@@ -51,6 +51,8 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         {
             if (selection.Needs(command[position]))
                 (needed, changesNeeded) = (needed + 1, changesNeeded || _keys.Count == 1 || StreamCommand.IsWritten(spec));
+            else
+                Skip(command[position], exists: row.Name is not ("del" or "unlink"));
         }
 
         if (!changesNeeded)
@@ -61,6 +63,13 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
             WriteWhole(database, row, command);
         else
             LacksInput = true;
+    }
+
+    /// <summary>A key is left out. A check still learns of the source's marks.</summary>
+    public void Skip(ReadOnlySpan<byte> key, bool exists)
+    {
+        if (target is CheckingTarget check && selection.Slots.Has(KeySlot.Of(key)))
+            check.NoteMark(key, exists);
     }
 
     /// <summary>Removes the inputs whose real names lie in some slots.</summary>

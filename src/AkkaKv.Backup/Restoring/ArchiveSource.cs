@@ -27,6 +27,8 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
         progress.Begin("verifying", bytes);
         using var check = new CheckingTarget(loop, databases);
         var libraries = await replayer.CheckAsync(point, check, stop);
+        if (check.RestoreMarks.Count > 0)
+            warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing. Choose another time with --at.");
         return new RestoreReport
         {
             TimeMs = point.TimeMs,

@@ -30,6 +30,9 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         {
             var id = (loop.Machine.Random.NextUInt64() >> 12) | (1UL << 52);
             await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
+
+            // The log and an archive name the client of a flush.
+            await connection.CallAsync(["CLIENT", "SETNAME", "akkakv-restore-or-copy"], stop);
             return connection;
         }
         catch

@@ -8,7 +8,10 @@ namespace AkkaKv.Commands.Execution;
 public static class ImportMarks
 {
     /// <summary>Whether a key is such a mark.</summary>
-    public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || key.StartsWith("akkakv:restore-incomplete:{"u8);
+    public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || IsOfRestore(key);
+
+    /// <summary>Whether a key is the mark of a restore.</summary>
+    public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
 
     /// <summary>A full target must still be cleared or promoted. So maxmemory refuses only the tool's commands that add other data, when they are queued.</summary>
     internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>

@@ -28,11 +28,11 @@ internal sealed class BackupCommand
         AddFollow();
         Add(new("list", "Show the times that can be restored, and every FLUSHALL and FLUSHDB.") { _archive }, "Interrupted.", async run =>
         {
-            var reader = await ArchiveReader.OpenAsync(run.Loop, OpenStore(run), run.Stop);
+            var reader = await ArchiveReader.OpenAsync(run.Loop, OpenExisting(run), run.Stop);
             return JobResults.Of(await reader.ListAsync(run.Stop));
         });
         Add(new("verify", "Read and check every file.") { _archive }, "Interrupted. The archive was not checked completely.", async run =>
-            JobResults.Of(await ArchiveVerifier.RunAsync(run.Loop, OpenStore(run), run.Progress, run.Stop)));
+            JobResults.Of(await ArchiveVerifier.RunAsync(run.Loop, OpenExisting(run), run.Progress, run.Stop)));
     }
 
     public static Command Create() => new BackupCommand()._command;
@@ -75,6 +75,12 @@ internal sealed class BackupCommand
     private void Add(Command command, string interrupted, Func<JobRun, Task<JobResult>> job) => _command.Add(JobRun.Attach(command, interrupted, job));
 
     private IArchiveStore OpenStore(JobRun run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
+
+    private IArchiveStore OpenExisting(JobRun run)
+    {
+        var store = OpenStore(run);
+        return store is DirectoryStore && !Directory.Exists(store.Location) ? throw new BackupException(Failure.Usage, $"There is no directory {store.Location}") : store;
+    }
 
     private RecorderOptions ReadRecorderOptions(JobRun run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
         ? new RecorderOptions { HoldMs = (int)holdMs }

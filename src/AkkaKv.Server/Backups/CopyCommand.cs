@@ -19,7 +19,7 @@ internal sealed class CopyCommand
 
     private readonly Option<string?> _workDirectory = new("--work-dir") { Description = "Where the source's snapshots and writes are buffered. The default is akkakv-copy-HOST-PORT, after --to.", HelpName = "directory" };
     private readonly Option<bool> _promote = new("--promote") { Description = "The source is lost: make the target an ordinary cluster with the data that it has." };
-    private readonly Option<bool> _force = new("--force") { Description = "With --promote: even if the target lacks some slots' keys." };
+    private readonly Option<bool> _force = new("--force") { Description = "With --promote: even if the target lacks some slots' keys. With --replace: even if a standby's source seems to have lost its data." };
     private readonly Command _command;
     private readonly MetricsOption _metrics;
     private readonly ServerOptions _from;
@@ -48,6 +48,7 @@ internal sealed class CopyCommand
         {
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
             Replaces = parsed.GetValue(_replace),
+            Forces = parsed.GetValue(_force),
             PauseMs = TimeText.ReadDuration(parsed, _pause) ?? 0,
         };
         using var port = _metrics.Open(run);

@@ -42,6 +42,8 @@ internal static class RestoreCommand
     /// <summary>The RDB files that the arguments name; none for an archive.</summary>
     private static List<string> FindFiles(string[] sources)
     {
+        if (sources.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } option)
+            throw new BackupException(Failure.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
         if (sources is [var url] && StoreOption.IsUrl(url))
             return [];
         if (sources is [var directory] && Directory.Exists(directory))
@@ -52,7 +54,7 @@ internal static class RestoreCommand
         }
 
         return sources.FirstOrDefault(path => !File.Exists(path)) is { } missing
-            ? throw new BackupException(Failure.Usage, $"There is no {(missing.StartsWith('-') ? $"option {missing.Split('=')[0]}" : $"file {missing}")}. Name one archive, or RDB files")
+            ? throw new BackupException(Failure.Usage, $"There is no file {missing}. Name one archive, or RDB files")
             : [.. sources.Select(path => Path.GetFullPath(path))];
     }
 }

@@ -59,6 +59,8 @@ public sealed class BackupCommandTests : IDisposable
     [Theory]
     [InlineData("backup create ARCHIVE", "--from needs HOST:PORT")]
     [InlineData("backup list ARCHIVE --unknown", "--unknown")]
+    [InlineData("backup list ARCHIVE", "no directory")]
+    [InlineData("restore ARCHIVE --dryrun", "no option --dryrun")]
     [InlineData("backup follow ARCHIVE --retention 7", "such as")]
     [InlineData("restore ARCHIVE --json", "\"exit_code\":2")]
     public async Task A_wrong_command_line_ends_with_exit_code_2(string line, string message) =>

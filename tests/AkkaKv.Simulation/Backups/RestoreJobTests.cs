@@ -49,6 +49,16 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
     }
 
     [Fact]
+    public void The_backup_of_a_half_restored_cluster_is_restored_with_a_warning()
+    {
+        Start(SingleServer);
+        Do(World, "SET akkakv:restore-incomplete:{1} interrupted");
+        Create();
+
+        Assert.Contains("middle of a restore", Assert.Single(Restore(StartAnother(SingleServer), new()).Warnings));
+    }
+
+    [Fact]
     public void Users_and_functions_are_added_and_only_replace_overwrites_or_removes_them()
     {
         Start(SingleServer);

@@ -106,8 +106,9 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
 
         AssertFails(Failure.InUse, "lost its data", copy);
         AssertFails(Failure.InUse, "lost its data", StartCopy());
+        AssertFails(Failure.InUse, "lost its data", StartCopy(Usual with { Replaces = true }));
         Assert.Equal("1", Ask(To, "GET", "key0"));
-        CutOver(Follow(Usual with { Replaces = true }));
+        CutOver(Follow(Usual with { Replaces = true, Forces = true }));
     }
 
     [Fact]

@@ -29,6 +29,39 @@ public sealed class ImportModeTests : IDisposable
         Assert.Equal(["INCR k"], _node.Propagated);
     }
 
+    [Theory]
+    [InlineData("SORT k")]
+    [InlineData("GEORADIUS k 0 0 1 m")]
+    [InlineData("BITFIELD k GET u8 0")]
+    [InlineData("GETEX k")]
+    [InlineData("HGETEX k FIELDS 1 f")]
+    public void The_reading_form_of_a_write_command_leaves_an_expired_key(string line)
+    {
+        Assert.Equal(_node.Line(line.Replace(" k", " missing", StringComparison.Ordinal)), _node.Line(line));
+        Assert.Empty(_node.Propagated);
+    }
+
+    [Fact]
+    public void A_plain_HGETEX_hides_an_expired_field_and_leaves_it()
+    {
+        _source.Line("HSET h f old other 1");
+        _source.Line("HPEXPIRE h 10 FIELDS 1 f");
+        _node.Advance(100);
+
+        Assert.True(_node.Do("HGETEX", "h", "FIELDS", "1", "f")[0].IsNull);
+        Assert.Equal("old", _source.Do("HGET", "h", "f").Text);
+    }
+
+    [Fact]
+    public void Only_a_replicated_payload_may_lack_its_checksum()
+    {
+        const string payload = "\0\u0001v\n\0\0\0\0\0\0\0\0\0";
+        Assert.True(_source.Do("RESTORE", "new", "0", payload).IsError);
+
+        _source.Line("CLIENT CAPA replay");
+        Assert.Equal("OK", _source.Do("RESTORE", "new", "0", payload).Text);
+    }
+
     [Fact]
     public void A_write_of_another_client_removes_the_expired_key_at_the_replicas_too()
     {

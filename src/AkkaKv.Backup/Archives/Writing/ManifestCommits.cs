@@ -59,7 +59,7 @@ internal static class ManifestCommits
                 throw new BackupException(Failure.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
             var last = backup.Manifest;
             RefuseOtherCluster(files, last, options);
-            var next = last with { Sequence = last.Sequence + 1, Run = last.Run + 1, Writer = writer, ClusterId = options.ClusterId == "" ? last.ClusterId : options.ClusterId };
+            var next = last with { Sequence = last.Sequence + 1, Run = last.Run + 1, Writer = writer, ClusterId = options.ClusterId };
             if (await TryCommitAsync(files, backup, next, writesSpare: true, stop))
                 return backup;
         }
@@ -69,7 +69,10 @@ internal static class ManifestCommits
 
     private static void RefuseOtherCluster(ArchiveFiles files, Manifest manifest, ArchiveOptions options)
     {
-        if (options.ClusterId != "" && manifest.ClusterId != "" && manifest.ClusterId != options.ClusterId)
-            throw new BackupException(Failure.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source is the cluster {options.ClusterId}. Use another archive.");
+        if (manifest.ClusterId != "" && manifest.ClusterId != options.ClusterId)
+        {
+            var source = options.ClusterId == "" ? "has no cluster id" : $"is the cluster {options.ClusterId}";
+            throw new BackupException(Failure.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source {source}. Use another archive.");
+        }
     }
 }

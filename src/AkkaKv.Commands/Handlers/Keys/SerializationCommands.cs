@@ -47,7 +47,9 @@ internal static class SerializationCommands
             return;
         }
 
-        if (!DumpPayload.IsIntact(context.Args[3], !context.Settings.SkipsPayloadChecksums))
+        // Redis 8.8 takes a checksum of zero as none, and passes such a payload on to its replicas.
+        bool hasNoChecksum = context.IsReplicated && context.Args[3].EndsWith("\0\0\0\0\0\0\0\0"u8);
+        if (!DumpPayload.IsIntact(context.Args[3], !context.Settings.SkipsPayloadChecksums && !hasNoChecksum))
         {
             context.Reply.Error("ERR DUMP payload version or checksum are wrong"u8);
             return;

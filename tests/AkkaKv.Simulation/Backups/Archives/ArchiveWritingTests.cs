@@ -42,12 +42,12 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
     [Fact]
     public void Another_cluster_is_refused_before_anything_is_written()
     {
-        Store(Following with { ClusterId = "one" });
         Store(Following);
+        Store(Following with { ClusterId = "one" });
         var files = Files;
 
-        foreach (var options in new[] { Following, new() })
-            Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Store(options with { ClusterId = "two" })).Failure);
+        foreach (var options in new[] { Following, new(), Following with { ClusterId = "two" }, new() { ClusterId = "two" } })
+            Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Store(options)).Failure);
 
         Assert.Equal(files, Files);
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, Tool.Disk.Mount().GetStatus(file)!.Value.Permissions));

@@ -130,7 +130,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
     private Task<CopyReport> CopyAsync(ToolLoop loop, CancellationToken stop)
     {
         _progress = new JobProgress();
-        _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, PauseMs = PauseMs }, _progress);
+        _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, Forces = _replaces, PauseMs = PauseMs }, _progress);
         if (_wantsCutover)
             _job.RequestCutover();
         return _job.RunAsync(stop);
