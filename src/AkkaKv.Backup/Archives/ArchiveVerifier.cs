@@ -156,7 +156,7 @@ internal sealed class ArchiveVerifier
     private async Task CheckLogAsync(ArchiveReader reader, StoredChain chain)
     {
         var (folder, known, offset) = (ArchiveNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
-        var framing = new LogFraming();
+        var commands = new CommandBuffer();
         var ahead = new Queue<(Segment Segment, Task<ArraySegment<byte>> Bytes)>();
         await foreach (var segment in _pages.WalkAsync(folder, ListKinds.Segments, chain.Log, _stop))
         {
@@ -176,9 +176,11 @@ internal sealed class ArchiveVerifier
             var (segment, reading) = ahead.Dequeue();
             _progress.DoneBytes += segment.File.Bytes;
             var bytes = await reading;
-            var isFramed = await _files.Loop.OffloadAsync(() => framing.TryFeed(bytes));
+            var problem = _problems.Count > known ? null : await _files.Loop.OffloadAsync(() => FindProblem(commands, bytes));
             ArrayPool<byte>.Shared.Return(bytes.Array!);
-            Require(isFramed && (segment.End() < chain.End.Offset || framing.IsBetweenCommands), $"{folder}/{segment.File.Name}", "it does not consist of whole commands");
+            if (problem is not null)
+                _problems.Add($"{_files.PathOf($"{folder}/{segment.File.Name}")} cannot be restored: {problem}.");
+            Require(segment.End() < chain.End.Offset || !commands.IsInsideCommand, $"{folder}/{segment.File.Name}", "it does not consist of whole commands");
             Count(segment.File);
         }
 
@@ -187,6 +189,25 @@ internal sealed class ArchiveVerifier
         {
             if (!condition && _problems.Count == known)
                 Report(_files.Damaged(name, problem));
+        }
+    }
+
+    private static string? FindProblem(CommandBuffer commands, ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            var batch = commands.Parse(bytes);
+            for (var i = 0; i < batch.Count; i++)
+            {
+                if (!StreamCommand.IsSlotFlush(batch[i]))
+                    StreamCommand.RowOf(batch[i]);
+            }
+
+            return null;
+        }
+        catch (Exception e) when (e is InvalidDataException or NotSupportedException)
+        {
+            return e.Message;
         }
     }
 

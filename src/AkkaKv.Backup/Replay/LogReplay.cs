@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
@@ -38,9 +37,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
         for (var i = 0; i < batch.Count && !IsStuck; i++)
         {
             var command = batch[i];
-
-            // Redis's SFLUSH is not in our command table.
-            if (Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8))
+            if (StreamCommand.IsSlotFlush(command))
             {
                 Trim(StreamCommand.Ranges(command, 1));
                 continue;

@@ -15,6 +15,9 @@ internal static class StreamCommand
         return row.AcceptsCount(command.Count) ? row : throw Unsupported(command);
     }
 
+    /// <summary>Redis's SFLUSH, which has no row in our command table.</summary>
+    public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
+
     public static NotSupportedException Unsupported(in Arguments command) => new($"it has the command {NewerKey.Quote(command[0])}, which AkkaKv cannot replay");
 
     /// <summary>PFCOUNT is propagated when it has stored its result in the value.</summary>

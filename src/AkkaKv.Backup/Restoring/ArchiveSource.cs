@@ -4,9 +4,12 @@ using AkkaKv.Backup.Replay;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>A point of an archive.</summary>
-internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, JobProgress progress) : IRestoreSource
+internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;
+
+    /// <summary>Whether the check has found that a restore into the source was under way at this point.</summary>
+    public bool IsHalfRestored { get; private set; }
 
     public async Task<RestoreReport> CheckAsync(int databases, CancellationToken stop)
     {
@@ -27,8 +30,11 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
         progress.Begin("verifying", bytes);
         using var check = new CheckingTarget(loop, databases);
         var libraries = await replayer.CheckAsync(point, check, stop);
-        if (check.RestoreMarks.Count > 0)
-            warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing. Choose another time with --at.");
+        IsHalfRestored = check.RestoreMarks.Count > 0;
+        if (IsHalfRestored && !acceptsHalfRestored)
+            throw new BackupException(Failure.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
+        if (IsHalfRestored)
+            warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing.");
         return new RestoreReport
         {
             TimeMs = point.TimeMs,

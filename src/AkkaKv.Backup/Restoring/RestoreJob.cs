@@ -11,16 +11,32 @@ namespace AkkaKv.Backup.Restoring;
 internal static class RestoreJob
 {
     private const string JobName = "restore";
+    private const string TimeLabel = " as of Unix ms ";
 
     public static async Task<RestoreReport> FromArchiveAsync(ToolLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var archive = await ArchiveReader.OpenAsync(loop, store, stop);
         var choice = new PointChoice(archive, options.AtMs);
         var point = await choice.ChooseAsync(stop);
-        using var cluster = await OpenAsync(loop, access, options, stop);
-        var replayer = new Replayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
-        var report = await RunAsync(new ArchiveSource(loop, archive, point, replayer, progress), cluster, options, progress, stop);
-        return report with { EndsBeforeFlush = choice.EndsBeforeFlush, Warnings = [.. choice.Warnings, .. report.Warnings] };
+        while (true)
+        {
+            using var cluster = await OpenAsync(loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, stop);
+            var replayer = new Replayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
+            var source = new ArchiveSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
+            try
+            {
+                var report = await RunAsync(source, cluster, options, progress, stop);
+                return report with { EndsBeforeFlush = choice.EndsBeforeFlush, Warnings = [.. choice.Warnings, .. report.Warnings] };
+            }
+            catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
+            {
+                // A follower of the target has archived the interrupted run of this very restore. That run's mark has the time that it chose.
+                if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
+                    throw;
+                point = chosen;
+                choice.Warnings.Add("The archive's newest point is from the middle of the interrupted restore. The time of that restore is used again.");
+            }
+        }
     }
 
     public static async Task<RestoreReport> FromFilesAsync(ToolLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
@@ -45,6 +61,9 @@ internal static class RestoreJob
 
     private static bool IsRepeated(TargetState state, RestoreOptions options) =>
         state.Mark is { Job: JobName } mark && mark.Description.StartsWith(ScopeOf(options), StringComparison.Ordinal);
+
+    private static long? FindInterruptedTime(TargetState state, RestoreOptions options) =>
+        IsRepeated(state, options) && state.Mark!.Description.Split(TimeLabel) is [_, .., var time] && long.TryParse(time, out var timeMs) ? timeMs : null;
 
     private static async Task<RestoreReport> RunAsync(IRestoreSource source, ClusterTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {

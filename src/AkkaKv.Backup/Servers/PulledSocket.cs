@@ -42,7 +42,7 @@ internal sealed class PulledSocket(ToolLoop loop, ConnectedSocket socket, Traffi
                 return $"no answer for {silenceMaxMs} ms";
         }
 
-        return _isReceiving ? "the connection was closed" : null;
+        return _isReceiving ? $"the connection was closed{(_traffic.Received == 0 ? " before any reply. Check whether the port needs TLS or a client certificate" : "")}" : null;
     }
 
     protected override bool OnInput()

@@ -65,7 +65,7 @@ internal static class JobResults
             .. report.Problems,
             report switch
             {
-                { IsIntact: false } => $"The archive is damaged: {Count(report.Problems.Count, "problem")}.",
+                { IsIntact: false } => $"Not all of the archive can be restored: {Count(report.Problems.Count, "problem")}.",
                 { Points: 0 } => "The archive has no complete backup.",
                 _ => $"The archive is intact: {Count(report.Files, "file")}, {HumanSize.Format(report.Bytes)}, {Count(report.Points, "restore point")}.",
             },

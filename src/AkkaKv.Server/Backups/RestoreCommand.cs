@@ -48,9 +48,13 @@ internal static class RestoreCommand
             return [];
         if (sources is [var directory] && Directory.Exists(directory))
         {
-            // An archive has folders, and an RDB file that somebody has left beside them must not be restored in its place.
+            // Only an archive has folders. Beside other files, an RDB file may be just the base of a log.
             var entries = new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
-            return entries.Any(entry => entry is DirectoryInfo) ? [] : [.. entries.Where(entry => entry.Extension == ".rdb").Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
+            if (entries.Any(entry => entry is DirectoryInfo))
+                return [];
+            return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
+                ? throw new BackupException(Failure.Usage, $"{other.FullName} is no RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
+                : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 
         return sources.FirstOrDefault(path => !File.Exists(path)) is { } missing

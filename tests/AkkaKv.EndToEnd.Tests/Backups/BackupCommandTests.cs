@@ -56,6 +56,15 @@ public sealed class BackupCommandTests : IDisposable
         Assert.Equal("value", (await client.CallAsync("GET", "key")).Text);
     }
 
+    [Fact]
+    public async Task The_directory_of_an_append_only_file_is_not_taken_for_its_base()
+    {
+        _directory.Write("appendonly.aof.1.base.rdb", "");
+        var log = _directory.Write("appendonly.aof.1.incr.aof", "");
+
+        Assert.Contains(log, await RunAsync(2, "restore", _directory.FullName), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("backup create ARCHIVE", "--from needs HOST:PORT")]
     [InlineData("backup list ARCHIVE --unknown", "--unknown")]

@@ -49,13 +49,41 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
     }
 
     [Fact]
-    public void The_backup_of_a_half_restored_cluster_is_restored_with_a_warning()
+    public void The_backup_of_a_half_restored_cluster_is_restored_only_by_its_time_and_with_a_warning()
     {
         Start(SingleServer);
         Do(World, "SET akkakv:restore-incomplete:{1} interrupted");
         Create();
 
-        Assert.Contains("middle of a restore", Assert.Single(Restore(StartAnother(SingleServer), new()).Warnings));
+        var target = StartAnother(SingleServer);
+        Assert.Equal(Failure.Damaged, Assert.Throws<BackupException>(() => Restore(target, new())).Failure);
+        Assert.Contains("middle of a restore", Restore(target, new() { AtMs = Tool.UnixMs }).Warnings[^1]);
+    }
+
+    [Fact]
+    public void A_restore_in_place_that_its_follower_has_archived_half_done_can_be_run_again()
+    {
+        Start(SingleServer);
+        Call(Node(1), ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{number}")]);
+        var (followed, restored) = (new JobProgress(), new JobProgress());
+        Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
+        AwaitPoint();
+        var interrupted = StartRestore(World, new() { Replaces = true }, restored);
+        while (restored.Phase != "restoring" && !interrupted.HasEnded)
+            World.Run(1);
+        interrupted.Kill();
+        AwaitPoint();
+        Assert.InRange(Call(Node(1), "DBSIZE").Integer, 1, 19_999);
+
+        Assert.Equal(20_000, Restore(World, new() { Replaces = true }).Keys);
+        AwaitPoint();
+        Assert.Empty(Restore(World, new() { Replaces = true, IsDryRun = true }).Warnings);
+
+        void AwaitPoint()
+        {
+            var nowMs = Tool.UnixMs;
+            Await("a new point", () => followed.CompleteUntilMs > nowMs);
+        }
     }
 
     [Fact]
@@ -102,7 +130,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
             Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
 
         // A backup of the marked server must not carry the mark into its own target.
-        Assert.Equal(1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
+        Assert.Equal(Call(Node(1), "DBSIZE").Integer - 1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
         Assert.Equal(2, Restore(World, MatchingUsers with { Replaces = false }).Keys);
         Assert.Equal(["old", "new"], Call(Node(1), "MGET", "user:1", "other").Items.Select(value => value.Text));
     }

@@ -101,7 +101,8 @@ internal abstract class ToolRun
     }
 
     /// <summary>Whether a job may give up in this way.</summary>
-    protected virtual bool IsExpected(BackupException failure, long startedAtMs) => failure.IsTransient;
+    protected virtual bool IsExpected(BackupException failure, long startedAtMs) =>
+        failure.IsTransient || (failure.Message.Contains("has no cluster id", StringComparison.Ordinal) && Faults.WereOnSince(startedAtMs));
 
     protected void Await(string what, Func<bool> isDone)
     {
