@@ -53,9 +53,9 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests with real processes, which .ci/run leaves out.")
+    .Description("The slow variations among the tests, which .ci/run leaves out.")
     .IsDependentOn("Build")
-    .Does(() => DotNetTest("tests/AkkaKv.EndToEnd.Tests", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
+    .Does(() => DotNetTest("AkkaKv.sln", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
 
 Task("Differential")
     .Description("Random commands, sessions and redis.conf files against redis-server; --seeds=N for each group of commands, --sessions=N, --files=N.")

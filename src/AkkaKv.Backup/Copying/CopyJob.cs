@@ -25,7 +25,10 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
     public static async Task PromoteAsync(ToolLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
     {
         using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
-        var mark = (await target.InspectAsync(stop)).Mark;
+        var state = await target.InspectAsync(stop);
+        if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
+            throw new BackupException(Failure.InUse, $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
+        var mark = state.Mark;
         if (mark is null)
         {
             loop.Log.Warning("{0} has no marks of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);

@@ -101,7 +101,6 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
     /// <summary>Returns null if a repair must come first.</summary>
     private async Task<CopyReport?> CutOverAsync(SourcePause pause, CancellationToken stop, CancellationToken abort)
     {
-        loop.Log.Info("Pausing the source's writes for the cutover.");
         progress.Begin("pausing");
         var startedAtMs = loop.NowMs;
         await pause.BeginAsync(stop);

@@ -29,7 +29,9 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
 
     public async Task BeginAsync(CancellationToken stop)
     {
-        foreach (var master in await source.FindMastersAsync(stop))
+        var masters = await source.FindMastersAsync(stop);
+        loop.Log.Info("Pausing the source's writes for the cutover, at {0}.", string.Join(", ", masters.Select(master => master.Address)));
+        foreach (var master in masters)
             _masters.Add(new PausedMaster(loop, master, await source.ConnectAsync(master.Address, stop)));
         await EachAsync(master => master.RenewAsync());
         _keeping = KeepAsync(stop);

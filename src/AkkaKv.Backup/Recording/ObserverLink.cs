@@ -19,6 +19,7 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
 
     private readonly List<UpstreamEffect> _pieces = [];
     private bool _isStreaming;
+    private bool _knowsVersions;
 
     /// <summary>Called about once a second while the master prepares a snapshot.</summary>
     public Action? Preparing { get; init; }
@@ -38,7 +39,7 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
             EstimatedBytes = bytes;
 
         // Valkey needs this to send hash fields that expire. Redis answers with an error.
-        await connection.CallAsync(["REPLCONF", "version", "9.0.0"], stop);
+        _knowsVersions = !(await connection.CallAsync(["REPLCONF", "version", "9.0.0"], stop)).IsError;
         await connection.RequireAsync(["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "stream-state", "capa", "observer"], stop);
         connection.Send("PSYNC", from?.ReplicationId ?? "?", $"{from?.Offset + 1 ?? -1}");
         connection.SilenceMaxMs = SnapshotSilenceMaxMs;
@@ -97,7 +98,12 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
     {
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
-        Acknowledge();
+
+        // Valkey's CLUSTER SETSLOT waits for every replica from version 8 on. The ACK suppresses the reply, which would end the link.
+        if (_knowsVersions)
+            connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");
+        else
+            Acknowledge();
     }
 
     private void Acknowledge() => connection.Send("REPLCONF", "ACK", "0");

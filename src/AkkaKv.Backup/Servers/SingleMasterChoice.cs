@@ -8,6 +8,9 @@ internal sealed class SingleMasterChoice(HostPort given)
 {
     private readonly HashSet<string> _histories = [];
     private readonly HashSet<string> _processes = [];
+
+    /// <summary>Servers that were seen as masters beside ours. They lack its later writes.</summary>
+    private readonly HashSet<HostPort> _detached = [];
     private NodeView? _last;
 
     /// <summary>Whether the node has had our data.</summary>
@@ -27,8 +30,8 @@ internal sealed class SingleMasterChoice(HostPort given)
         }
 
         // A tie goes to the present master: a replica that an operator has detached has not replaced it.
-        var best = masters.Where(node => IsOurs(node, views)).MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
-        if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(Knows))
+        var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views)).MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
+        if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(node => Knows(node) && !_detached.Contains(node.Address)))
             return best;
 
         // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id meanwhile.
@@ -39,6 +42,8 @@ internal sealed class SingleMasterChoice(HostPort given)
     public void Remember(NodeView master, IReadOnlyList<NodeView> views)
     {
         _last = master;
+        _detached.ExceptWith(views.Where(node => node.ReplicationId == master.ReplicationId).Select(node => node.Address));
+        _detached.UnionWith(views.Where(node => node is { IsMaster: true, ClusterId: "" } && node.RunId != master.RunId).Select(node => node.Address));
         _histories.Add(master.ReplicationId);
         _processes.Add(master.RunId);
         _processes.UnionWith(views.Where(node => node is { IsDataNode: true, IsMaster: false } && master.Peers.Contains(node.Address)).Select(node => node.RunId));
@@ -46,6 +51,10 @@ internal sealed class SingleMasterChoice(HostPort given)
 
     private static IEnumerable<NodeView> ListReplicas(NodeView master, IReadOnlyList<NodeView> views) =>
         views.Where(node => node is { IsDataNode: true, IsMaster: false } && node.ReplicationId == master.ReplicationId).DistinctBy(node => node.RunId);
+
+    /// <summary>A switchover by hand begins in the same way, but then our master follows the other server.</summary>
+    private bool IsDetached(NodeView master, IReadOnlyList<NodeView> views) =>
+        master.ClusterId.Length == 0 && _detached.Contains(master.Address) && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);
 
     private bool SharesHistory(NodeView node) => _histories.Contains(node.ReplicationId) || _histories.Contains(node.Info["master_replid2"]);
 

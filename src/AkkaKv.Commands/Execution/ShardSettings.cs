@@ -23,6 +23,9 @@ internal sealed class ShardSettings(CommandEngine engine)
     /// <summary>Whether the command changes what the shard has in common, when it comes through a router or from the master.</summary>
     public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
 
+    /// <summary>Whether the parameter's value was set for the whole shard.</summary>
+    public bool Sets(ConfigParameter parameter) => _parameters.ContainsKey(parameter.Name);
+
     /// <summary>The error for what a router's client cannot set for the shard, which names the node; null if it can.</summary>
     public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
         ? $"ERR '{parameter}' belongs to one node, and a router reaches whichever is the master (now {by.LocalAddress}); set it at the node itself"

@@ -44,6 +44,26 @@ public sealed class RedisFinderTests : IDisposable
             Assert.Equal(_port + 1, Assert.Single((await FindAsync(finder)).Masters).Address.Port);
     }
 
+    [RequiresProgram(Peer.Redis70Server)]
+    public async Task A_detached_replica_succeeds_its_master_only_when_that_follows_it()
+    {
+        var master = await StartPairAsync(Peer.Redis70Server);
+        var finder = FinderAt(_port);
+        await FindAsync(finder);
+        await CallAsync(_port + 1, "REPLICAOF", "NO", "ONE");
+        await CallAsync(_port + 1, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+        await FindAsync(finder);
+
+        master.Kill();
+        await master.EndAsync();
+        Assert.True((await Assert.ThrowsAsync<BackupException>(() => FindAsync(finder))).IsTransient);
+        await StartAsync(Peer.Redis70Server, _port, "");
+        Assert.Equal(_port, Assert.Single((await FindAsync(finder)).Masters).Address.Port);
+
+        await CallAsync(_port, "REPLICAOF", Host, $"{_port + 1}");
+        await Eventually.TrueAsync("the new master", async () => (await FindAsync(finder)).Masters[0].Address.Port == _port + 1);
+    }
+
     [RequiresProgramTheory(Peer.Redis70Server, Peer.ValkeyServer)]
     [InlineData(Peer.Redis70Server, "")]
     [InlineData(Peer.ValkeyServer, "for-sentinels")]

@@ -86,6 +86,24 @@ public sealed class RedisRecorderTests : IDisposable
         Assert.False((await AwaitPointAsync()).IsOrdered);
     }
 
+    [RequiresProgram(Peer.ValkeyServer)]
+    public async Task Valkey_changes_a_slot_without_waiting_for_the_recorder()
+    {
+        using var source = new CopySource(Peer.Of(Peer.ValkeyServer));
+        var bus = FreePorts.Block(2);
+        var master = await source.StartServerAsync("--cluster-enabled", "yes", "--cluster-port", $"{bus}", "--cluster-config-file", "master.conf");
+        var replica = await source.StartServerAsync("--cluster-enabled", "yes", "--cluster-port", $"{bus + 1}", "--cluster-config-file", "replica.conf");
+        await CallAsync(master, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        await CallAsync(replica, "CLUSTER", "MEET", "127.0.0.1", $"{master}", $"{bus}");
+        var id = await CallAsync(master, "CLUSTER", "MYID");
+        await Eventually.TrueAsync("the replica's consent", async () => !(await RespConnection.OnceAsync(replica, "CLUSTER", "REPLICATE", id)).IsError);
+        await Eventually.TrueAsync("the replica at its master", async () => (await CallAsync(master, "CLUSTER", "NODES")).Contains("slave", StringComparison.Ordinal));
+        await FollowAsync(master);
+
+        Assert.Equal("OK", await CallAsync(master, "CLUSTER", "SETSLOT", $"{Slot}", "STABLE", "TIMEOUT", "8000"));
+        await AwaitPointAsync();
+    }
+
     private static string OwnerAt(RestorePoint point) => point.Shards.Single(shard => shard.Slots.Has(Slot)).ChainId;
 
     private static async Task<string> CallAsync(int port, params string[] command)

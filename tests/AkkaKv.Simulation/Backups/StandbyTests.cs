@@ -112,6 +112,28 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
     }
 
     [Fact]
+    public void A_rewritten_configuration_does_not_keep_the_import_mode()
+    {
+        StartBoth();
+        var copy = Follow();
+        Assert.Equal("OK", Ask(To, "CONFIG", "REWRITE"));
+        CutOver(copy);
+
+        Kill(To);
+        Restart(To);
+        AwaitReply("PONG", To, "PING");
+        Assert.Equal("no", Call(To, "CONFIG", "GET", "import-mode")[1].Text);
+    }
+
+    [Fact]
+    public void A_target_without_marks_and_keys_is_not_promoted()
+    {
+        StartBoth();
+
+        AssertFails(Failure.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
+    }
+
+    [Fact]
     public void A_flush_of_the_source_is_copied()
     {
         StartBoth();

@@ -77,7 +77,12 @@ internal static class ConfigCommands
 
     public static void Rewrite(CommandContext context)
     {
-        if (context.Engine.Server.RewriteConfiguration() is { } error)
+        // A restore or copy sets import-mode for the shard, and turns it off without a rewrite. In a file it would stop expiry and eviction after the next start.
+        bool imports = context.Settings.ImportMode;
+        context.Settings.ImportMode &= !context.Engine.ShardSettings.Sets(Setting.ImportMode);
+        string? error = context.Engine.Server.RewriteConfiguration();
+        context.Settings.ImportMode = imports;
+        if (error is not null)
         {
             context.Reply.Error(error);
             return;
