@@ -12,7 +12,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
     private const long RetryDelayMaxMs = 30_000;
     private const int NamedRangesMax = 20;
 
-    private readonly EmptySourceGuard _guard = new(loop, work.Reader, standby, target);
+    private readonly EmptySourceGuard _guard = new(loop, work.Reader, standby, source, target);
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
@@ -51,7 +51,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
         }
         catch (BackupException e) when (e.IsTransient)
         {
-            loop.Log.Warning("Counting the target's keys again: {0}", e.Message);
+            loop.Log.Warning("Counting the keys again: {0}", e.Message);
             await loop.DelayAsync(WatchIntervalMs, stop);
             return false;
         }

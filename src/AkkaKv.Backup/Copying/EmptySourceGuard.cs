@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Copying;
 /// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history with or without files, so the number of
 /// keys decides. It need not be zero: clients write again at once.
 /// </summary>
-internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, Standby standby, CopySide target)
+internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, Standby standby, CopySide source, CopySide target)
 {
     private const int ShrinkFactorMax = 10;
 
@@ -29,7 +29,7 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
         foreach (var slots in strangers.Select(shard => shard.Slots).Where(slots => offered.KeysIn(slots) * ShrinkFactorMax < targetKeys))
         {
             held ??= await target.DigestAsync(nowMs, stop);
-            if (offered.KeysIn(slots) * ShrinkFactorMax < held.KeysIn(slots))
+            if (offered.KeysIn(slots) * ShrinkFactorMax < held.KeysIn(slots) && !await HasImportedAsync(slots, held.KeysIn(slots), stop))
             {
                 throw new BackupException(
                     Failure.InUse,
@@ -38,6 +38,10 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
             }
         }
     }
+
+    /// <summary>A base lacks the keys of slots that have moved to its shard since, so with shards the source itself has the last word.</summary>
+    private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
+        (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
     /// <summary>The point's shards that continue nothing on the target, each with the slots whose former history has ended. Slots that have only moved are left out.</summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)

@@ -97,7 +97,9 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
 
     private void Learn(NodeView view)
     {
-        if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || view.ClusterId != _clusterId))
+        // A new AkkaKv cluster may have got its id, and a master that we have never heard of, since we last saw it.
+        var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
+        if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || (view.ClusterId != _clusterId && !awaitsId)))
             return;
         if (_clusterId.Length == 0 && _last is null or { HasCheckpoints: true })
             _clusterId = view.ClusterId;

@@ -107,6 +107,26 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         Await("the id", () => _found!.ClusterId == Info(Node(1), "replication", "cluster_id"));
     }
 
+    [Fact]
+    public void A_new_cluster_is_found_at_a_master_that_was_down_when_it_was_last_seen()
+    {
+        Launch(new ClusterOptions { NodesPerShard = 2, Routers = 0, HasQuorum = false, AppendFsync = null });
+        Kill(Node(2), World.SentinelHosts.Last());
+        World.Run(2_000);
+        KeepFinding(Node(1));
+        Tool.Running.Single().Pause();
+
+        Kill(Node(1));
+        Restart(Node(1), Node(2), World.SentinelHosts.Last());
+        AwaitClusterId();
+        AwaitOrder();
+        AwaitReply("OK", Node(1), "FAILOVER");
+        Await("the handover", () => Master == Node(2));
+        Tool.Running.Single().Resume();
+
+        Await("the new master", () => _found!.Masters[0].Address.Host == Node(2).Address);
+    }
+
     private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
 
     private void KeepFinding(Host entry)

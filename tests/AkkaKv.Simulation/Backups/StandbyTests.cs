@@ -8,6 +8,25 @@ namespace AkkaKv.Simulation.Backups;
 public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
 {
     [Fact]
+    public void A_shard_that_gets_its_keys_after_its_base_has_not_lost_data()
+    {
+        StartBoth(Sharded(2));
+        Move(Node(4), Node(1), firstSlot: 8192);
+        var copy = Follow();
+        World.Run(1_000);
+
+        Move(Node(1), Node(4), firstSlot: 0);
+
+        CutOver(copy);
+
+        void Move(Clusters.Host from, Clusters.Host to, int firstSlot)
+        {
+            AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{firstSlot}", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
+            World.Run(2_000);
+        }
+    }
+
+    [Fact]
     public void A_target_with_keys_is_refused_unless_it_may_be_replaced()
     {
         StartBoth();
