@@ -17,7 +17,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     }
 
     private RdbKeyReader(Store scratch)
-        : base(scratch[0]) => (_scratch, _reader) = (scratch, new RdbReader(this, new RdbLimits(StringLengthMax: Database.MaxLength)));
+        : base(scratch[0]) => (_scratch, _reader) = (scratch, new RdbReader(this, new RdbLimits(StringLengthMax: Database.MaxLength)) { LooksAhead = false });
 
     /// <summary>The database that the replication stream has selected where the RDB ends.</summary>
     public int StreamDatabase { get; private set; }

@@ -140,8 +140,14 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
                 RequestWriter.WriteArgument(output, "MSET"u8);
             }
 
-            for (; next < end; next++)
-                output.Write(batch.BytesOf(entries[next]));
+            // The master waits meanwhile, so neighbours are copied together.
+            for (var start = next; next < end; next++)
+            {
+                if (next + 1 < end && entries[next + 1] == entries[next] + 1)
+                    continue;
+                output.Write(batch.BytesOf(entries[start], entries[next]));
+                start = next + 1;
+            }
         }
 
         return claim.RunAsync(shard, transaction, stop);

@@ -38,6 +38,8 @@ internal sealed class CommandBatch
 
     public ReadOnlySpan<byte> BytesOf(int index) => _bytes.WrittenSpan[this[index].Bytes];
 
+    public ReadOnlySpan<byte> BytesOf(int first, int last) => _bytes.WrittenSpan[this[first].Bytes.Start..this[last].Bytes.End];
+
     public ReadOnlySpan<int> SlotsOf(int index) => CollectionsMarshal.AsSpan(_slots)[this[index].Slots];
 
     public void AddString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

@@ -25,6 +25,8 @@ internal sealed class KeyHasher
     }
 
     /// <summary>The hash of a key.</summary>
+    /// <remarks>It cannot be compiled ahead for every processor, and would run unoptimised during a node's first load.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ulong Hash(ReadOnlySpan<byte> key)
     {
         ref var bytes = ref MemoryMarshal.GetReference(key);
@@ -69,6 +71,7 @@ internal sealed class KeyHasher
 
     private static ulong Read32(ref byte bytes, nuint at) => Unsafe.ReadUnaligned<uint>(ref Unsafe.Add(ref bytes, at));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Fold(ulong left, ulong right)
     {
         var high = Math.BigMul(left, right, out var low);

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -16,6 +17,7 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     /// <summary>See the type. Meaningful after a method has returned false.</summary>
     public long Needed { get; private set; }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryByte(out byte value)
     {
         if (!TryBytes(1, out var one))
@@ -28,6 +30,7 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryBytes(long count, out ReadOnlySpan<byte> value)
     {
         if (count > _bytes.Length - Position)

@@ -62,6 +62,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>How many keys were left out because their collections are empty, which Redis's old versions could write.</summary>
     public long EmptyKeyCount => _values.EmptyCount;
 
+    /// <summary>Whether the sink gets <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the records.</summary>
+    public bool LooksAhead { get; init; } = true;
+
     /// <summary>The version in the header; 0 before it was read.</summary>
     public int Version => _version;
 
@@ -122,7 +125,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 summed = consumed;
             }
 
-            if (_stage == Stage.Records && !_values.IsInside && !_module.IsInside)
+            if (LooksAhead && _stage == Stage.Records && !_values.IsInside && !_module.IsInside)
                 _lookahead.Look(bytes[consumed..]);
             if (!TryReadRecord(bytes[consumed..], out var length))
                 break;

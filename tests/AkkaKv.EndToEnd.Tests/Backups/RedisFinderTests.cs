@@ -52,7 +52,10 @@ public sealed class RedisFinderTests : IDisposable
         await FindAsync(finder);
         await CallAsync(_port + 1, "REPLICAOF", "NO", "ONE");
         await CallAsync(_port + 1, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
-        await FindAsync(finder);
+
+        // A search does not wait long for other servers once it has the master.
+        for (var search = 0; search < 10; search++)
+            await FindAsync(finder);
 
         master.Kill();
         await master.EndAsync();
