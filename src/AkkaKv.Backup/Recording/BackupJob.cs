@@ -33,12 +33,9 @@ internal static class BackupJob
         }
     }
 
-    public static Task FollowAsync(ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop) =>
-        FollowAsync(loop, access, store, recorderOptions, archiveOptions, progress, _ => { }, stop);
-
-    /// <summary>Stores points until it is stopped. <paramref name="opened"/> gets the writer, whose counters are metrics.</summary>
+    /// <summary>Stores points until it is stopped.</summary>
     public static async Task FollowAsync(
-        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, Action<ArchiveWriter> opened, CancellationToken stop)
+        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
         var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
@@ -48,7 +45,6 @@ internal static class BackupJob
         var options = recorderOptions with { RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2), LastPointMs = writer.LastStored?.TimeMs ?? 0 };
         try
         {
-            opened(writer);
             var following = new Recorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
             while (!following.IsCompleted)
             {

@@ -61,6 +61,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         }
 
         var hasLasted = EndHold(mark);
+        replication.WakeObservers();
         if ((Refusal ?? (mark.HistoryId == replication.HistoryId ? null : "TRYAGAIN The replication id has changed since the mark")) is { } refusal)
         {
             session.Reply.Error(refusal);

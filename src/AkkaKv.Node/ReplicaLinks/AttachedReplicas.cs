@@ -18,6 +18,9 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// </summary>
 internal sealed class AttachedReplicas
 {
+    private const long ObserverBatchBytes = 256 * 1024;
+    private const long ObserverDelayMs = 100;
+
     private readonly ReplicationHistory _history;
     private readonly string _directory;
     private readonly ReplicationContext _context;
@@ -27,6 +30,7 @@ internal sealed class AttachedReplicas
 
     private ReplicaSettings _settings;
     private long _wokenAt;
+    private (long Offset, long AtMs) _observersWoken;
 
     /// <param name="context">The node.</param>
     /// <param name="history">What the replicas replicate.</param>
@@ -246,12 +250,27 @@ internal sealed class AttachedReplicas
     /// <summary>Lets the replicas have what was appended since the last time.</summary>
     public void WakeAll()
     {
+        var unsentBytes = _history.Offset - _observersWoken.Offset;
+        if (ObserverCount > 0 && unsentBytes != 0 && (unsentBytes >= ObserverBatchBytes || Now - _observersWoken.AtMs >= ObserverDelayMs))
+            WakeObservers();
         if (_wokenAt == _history.Offset)
             return;
         _wokenAt = _history.Offset;
+        Wake(observers: false);
+    }
+
+    /// <summary>Observers need the stream only at a checkpoint. In between it goes in large pieces, which spares the master a send for each turn.</summary>
+    public void WakeObservers()
+    {
+        _observersWoken = (_history.Offset, Now);
+        Wake(observers: true);
+    }
+
+    private void Wake(bool observers)
+    {
         foreach (var replica in _replicas.Values)
         {
-            if (replica.Feed.TryWake())
+            if (replica.Feed.Session.Handshake.IsObserver == observers && replica.Feed.TryWake())
                 replica.Actor.Post(ReplicaMessage.Wake.Instance);
         }
     }

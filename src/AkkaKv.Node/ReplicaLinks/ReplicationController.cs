@@ -199,6 +199,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _replicas.WakeAll();
     }
 
+    /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
+    public void WakeObservers() => _replicas.WakeObservers();
+
     /// <summary>The turn ends: the append-only file has everything up to this offset; null: there is none.</summary>
     public void SetKept((long? Offset, KeptBy By) kept)
     {
