@@ -39,11 +39,20 @@ public sealed class PublishWindowTests
         receiver.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.2", 1, "", "b"), receiver.TestActor, ActorRefs.Nobody, ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
+        // The announcement can arrive before the membership's news, and until then nothing is relayed.
+        await receiver.AwaitAssertAsync(
+            async () =>
+            {
+                node.Tell(new MessagePublished([1], [], "a", AtReplica: false), sender.TestActor);
+                await receiver.FishForMessageAsync<MessagePublished>(_ => true, TimeSpan.FromSeconds(1));
+            },
+            Deadline);
+
         var message = new MessagePublished([1], new byte[Megabyte], "a", AtReplica: false);
         for (long sent = 0; sent < PublishWindow.BytesMax + (8 * Megabyte); sent += Megabyte)
         {
             node.Tell(message, sender.TestActor);
-            Assert.Equal(Megabyte, (await receiver.FishForMessageAsync<MessagePublished>(_ => true, Deadline)).Payload.Length);
+            Assert.Equal(Megabyte, (await receiver.FishForMessageAsync<MessagePublished>(received => received.Payload.Length > 0, Deadline)).Payload.Length);
         }
     }
 }
