@@ -208,6 +208,8 @@ public sealed class MasterMonitor
                 _leases.OnReturned(returned);
                 break;
             case LeaseMessageArrived { Message: HandoverRequest handover }:
+                if (handover.LacksData && _leases.IsHolder(handover))
+                    Failover.MasterResignedAt = State.Now;
                 if (!Failover.IsRunning && _leases.IsHolder(handover) && MayVote && (handover.LacksData || ReplicaSelection.IsAnyEligible(State)))
                 {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, handover.LacksData

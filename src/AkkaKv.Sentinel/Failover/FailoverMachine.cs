@@ -27,6 +27,9 @@ internal sealed class FailoverMachine
 
     public long StateSince { get; private set; }
 
+    /// <summary>When the holder of the lease last said that it cannot lead.</summary>
+    public long? MasterResignedAt { get; set; }
+
     public bool IsRunning => State != FailoverState.None;
 
     /// <summary>The epoch in which this sentinel asks for votes or leads.</summary>

@@ -13,8 +13,8 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
         ReleaseLateOnes();
         Observe(promoted.Address);
-        // A new master that is lost again must come under watch as the master: the rest of this failover would only delay the next one.
-        var isCutShort = promoted.IsDown;
+        // A new master that is lost again, or cannot lead and so refuses its replicas, must come under watch as the master: the rest of this failover would only delay the next one.
+        var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)
             Order(promoted.Address);
