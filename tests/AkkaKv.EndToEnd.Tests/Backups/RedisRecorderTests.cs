@@ -98,7 +98,9 @@ public sealed class RedisRecorderTests : IDisposable
         var id = await CallAsync(master, "CLUSTER", "MYID");
         await Eventually.TrueAsync("the replica's consent", async () => !(await RespConnection.OnceAsync(replica, "CLUSTER", "REPLICATE", id)).IsError);
         await Eventually.TrueAsync("the replica at its master", async () => (await CallAsync(master, "CLUSTER", "NODES")).Contains("slave", StringComparison.Ordinal));
+        await Eventually.TrueAsync("the replica's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("state=online", StringComparison.Ordinal));
         await FollowAsync(master);
+        await Eventually.TrueAsync("the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
 
         Assert.Equal("OK", await CallAsync(master, "CLUSTER", "SETSLOT", $"{Slot}", "STABLE", "TIMEOUT", "8000"));
         await AwaitPointAsync();

@@ -60,6 +60,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
         Ask(To, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
 
         CutOver(copy);
+        Assert.Contains(Tool.Log, line => line.Contains("taken writes during the pause", StringComparison.Ordinal));
     }
 
     [Fact]

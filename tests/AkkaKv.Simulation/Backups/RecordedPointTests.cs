@@ -128,13 +128,17 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
         Assert.InRange(flush.TimeMs, beforeMs - 2, afterMs + 2);
     }
 
-    [Fact]
-    public void A_flush_that_overtakes_a_checkpoint_is_not_dated_after_its_point()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(40)]
+    [InlineData(80)]
+    [InlineData(120)]
+    public void A_flush_that_overtakes_a_checkpoint_is_not_dated_after_its_point(int afterMs)
     {
         Start(SingleServer);
         DelayRequests(Node(1), 80);
         Follow();
-        World.Run(75);
+        World.Run(afterMs);
 
         Ask(Node(1), "FLUSHALL");
         AwaitPoint();

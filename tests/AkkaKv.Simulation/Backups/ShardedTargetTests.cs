@@ -28,6 +28,16 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
     [Fact]
     public void Commands_across_shards_give_the_result_of_one_server_through_faults() => CompareUnderFaults(seed: 1, hasQuorum: true, batches: 25);
 
+    [Fact]
+    public void Commands_across_shards_are_not_overtaken()
+    {
+        Start(Sharded(2));
+
+        Commit(Begin(), "RPUSH a 1", "LMOVE a b LEFT RIGHT", "RPUSH b 2");
+
+        Assert.Equal(["1", "2"], Call(EntryOf(World), "LRANGE", "b", "0", "-1").Items.Select(item => item.Text));
+    }
+
     [Theory]
     [Trait("Suite", "Long")]
     [MemberData(nameof(Seeds))]
