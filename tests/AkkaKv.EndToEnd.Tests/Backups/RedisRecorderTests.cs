@@ -102,6 +102,8 @@ public sealed class RedisRecorderTests : IDisposable
         await FollowAsync(master);
         await Eventually.TrueAsync("the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
 
+        // While the stream is empty, the recorder's offset 0 is enough.
+        await CallAsync(master, "FLUSHALL");
         Assert.Equal("OK", await CallAsync(master, "CLUSTER", "SETSLOT", $"{Slot}", "STABLE", "TIMEOUT", "8000"));
         await AwaitPointAsync();
     }
