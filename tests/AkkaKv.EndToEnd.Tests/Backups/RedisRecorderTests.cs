@@ -97,7 +97,7 @@ public sealed class RedisRecorderTests : IDisposable
         await CallAsync(replica, "CLUSTER", "MEET", "127.0.0.1", $"{master}", $"{bus}");
         var id = await CallAsync(master, "CLUSTER", "MYID");
         await Eventually.TrueAsync("the replica's consent", async () => !(await RespConnection.OnceAsync(replica, "CLUSTER", "REPLICATE", id)).IsError);
-        await Eventually.TrueAsync("the replica at its master", async () => (await CallAsync(master, "CLUSTER", "NODES")).Contains("slave", StringComparison.Ordinal));
+        await Eventually.TrueAsync("the replica at its master", async () => (await RespConnection.OnceAsync(master, "CLUSTER", "REPLICAS", id)).Items.Count == 1);
         await Eventually.TrueAsync("the replica's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("state=online", StringComparison.Ordinal));
         await FollowAsync(master);
         await Eventually.TrueAsync("the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));

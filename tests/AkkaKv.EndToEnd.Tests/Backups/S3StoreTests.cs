@@ -1,9 +1,12 @@
+using System.Net;
+using System.Net.Sockets;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Stores;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Node;
 using AkkaKv.Server.Backups;
+using Amazon.Runtime;
 using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
@@ -26,8 +29,12 @@ public sealed class S3StoreTests(ITestOutputHelper output)
 
         await AssertFailsAsync(server.OpenStore(Url, secretKey: "wrong-secret"), Failure.Denied, "Check the AWS credentials");
         await AssertFailsAsync(server.OpenStore("s3://no-such-bucket"), Failure.Usage, "the bucket does not exist");
-        server.Process.Signal("STOP");
-        await AssertFailsAsync(server.OpenStore(Url, timeout: TimeSpan.FromMilliseconds(100)), Failure.Unreachable, "does not answer");
+
+        // Not SIGSTOP: on a busy machine the server can still answer after that was sent.
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var credentials = new BasicAWSCredentials("key", "secret");
+        await AssertFailsAsync(S3Store.Open(Url, $"http://{silent.LocalEndpoint}", credentials, "us-east-1", TimeSpan.FromMilliseconds(100)), Failure.Unreachable, "does not answer");
         server.Process.Kill();
         await server.Process.EndAsync();
         await AssertFailsAsync(server.OpenStore(Url), Failure.Unreachable, "refused");
