@@ -10,7 +10,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
 {
     private protected const int KeyCount = 20;
 
-    private protected static readonly CopyOptions Usual = new() { WorkDirectory = "/work" };
+    private protected static readonly CopyOptions Usual = new() { WorkDirectory = "/copy" };
 
     private CopyJob? _job;
 

@@ -50,15 +50,15 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
     public void A_work_directory_serves_one_copy_and_keeps_other_files()
     {
         StartBoth();
-        OnDisk(disk => disk.CreateDirectory("/work"));
-        OnDisk(disk => disk.WriteAllBytes("/work/notes", "mine"u8));
+        OnDisk(disk => disk.CreateDirectory("/copy"));
+        OnDisk(disk => disk.WriteAllBytes("/copy/notes", "mine"u8));
         var copy = Follow();
         RequestCutover();
 
         AssertFails(Failure.InUse, "--work-dir", StartCopy());
 
         Assert.True(AwaitEnd(copy).IsCutOver);
-        OnDisk(disk => Assert.True(disk.FileExists("/work/notes") && disk.ListDirectories("/work").Length == 0));
+        OnDisk(disk => Assert.True(disk.FileExists("/copy/notes") && disk.ListDirectories("/copy").Length == 0));
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
         Ask(From, "DEL", "key0");
         Stop(Follow());
         IncrementAll();
-        OnDisk(disk => Damage(disk, "/work"));
+        OnDisk(disk => Damage(disk, "/copy"));
 
         CutOver(Follow());
 
