@@ -42,7 +42,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
 
         if (backups.FirstOrDefault(backup => MayHideBetterPoint(backup, timeMs, before)) is { Damage: { } damage })
         {
-            var advice = before is null ? "" : $" To restore the last intact point before it, use --at {DateTimeOffset.FromUnixTimeMilliseconds(before.TimeMs):yyyy-MM-dd'T'HH:mm:ss.fff'Z'}.";
+            var advice = before is null ? "" : $" To restore the last intact point before it, use --at {UnixTime.Format(before.TimeMs)}.";
             throw new BackupException(Failure.Damaged, damage.Message + advice);
         }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 
@@ -25,14 +24,14 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
         if (before is null)
         {
             var newest = await FindNewestAsync(stop);
-            throw new BackupException(Failure.Usage, $"The archive has nothing as old as {Format(at)}. Choose a time from {Format((after ?? newest).TimeMs)} to {Format(newest.TimeMs)}");
+            throw new BackupException(Failure.Usage, $"The archive has nothing as old as {UnixTime.Format(at)}. Choose a time from {UnixTime.Format((after ?? newest).TimeMs)} to {UnixTime.Format(newest.TimeMs)}");
         }
 
         if (after is null || !await IsNearAsync(before, after, stop) || await HidesFlushAsync(before, after, stop))
         {
             Warnings.Add(after is null
-                ? $"The archive ends at {Format(before.TimeMs)}, before the requested time. Later writes are missing."
-                : $"The archive has no point between {Format(before.TimeMs)} and {Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
+                ? $"The archive ends at {UnixTime.Format(before.TimeMs)}, before the requested time. Later writes are missing."
+                : $"The archive has no point between {UnixTime.Format(before.TimeMs)} and {UnixTime.Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
             return await CutAsync(before, before, stop);
         }
 
@@ -44,8 +43,6 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
 
         return await CutAsync(after, before, stop);
     }
-
-    private static string Format(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(Failure.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
@@ -91,7 +88,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
         // Nothing tells whether a slot has moved before or after the flush, so either chain may have only some of its keys there.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
-            Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {Format(clean.TimeMs)}.");
+            Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {UnixTime.Format(clean.TimeMs)}.");
         var shards = cuts.ConvertAll(cut => cut.Position with { Slots = cut.Position.Slots.Except(doubtful) });
         foreach (var shard in clean.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(doubtful) }).Where(shard => !shard.Slots.IsEmpty))
             shards.Add(await FindFlushAsync(shard, stop) ?? shard);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using AkkaKv.Backup;
 using AkkaKv.Node;
 
 namespace AkkaKv.Server.Backups;
@@ -77,7 +78,7 @@ internal sealed class JobOutput(bool isJson) : ILog
     }
 
     private void Log(string level, string format, object?[] arguments) => WriteLine(
-        Console.Error, $"{TimeText.Format(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())} {level}{(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments))}");
+        Console.Error, $"{UnixTime.Format(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())} {level}{(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments))}");
 
     private void WriteEvent(string name, JsonObject fields)
     {

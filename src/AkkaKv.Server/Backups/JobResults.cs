@@ -121,7 +121,7 @@ internal static class JobResults
             ],
             () => new() { ["is_cut_over"] = false, ["time"] = Time(report.CompleteUntilMs) });
 
-    private static string? Time(long? unixMs) => unixMs is { } known ? TimeText.Format(known) : null;
+    private static string? Time(long? unixMs) => unixMs is { } known ? UnixTime.Format(known) : null;
 
     private static string Count(long count, string noun) => $"{count:N0} {noun}{(count == 1 ? "" : "s")}";
 

@@ -15,8 +15,6 @@ internal static class TimeText
 
     private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd HH:mmK"];
 
-    public static string Format(long unixMs) => DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
     /// <summary>Unix milliseconds from ISO 8601, which is UTC unless it has an offset, or from Unix seconds or milliseconds; null if it is none of these.</summary>
     public static long? ParseTime(string text)
     {
