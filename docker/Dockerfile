@@ -5,7 +5,7 @@
 # It stands in for Redis's and Valkey's: the same commands, files and volume, and redis-cli or valkey-cli for health checks.
 # The base images are arguments, so that it can be built where no registry is reachable; docker/try-topology does so.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime:10.0
 
 FROM ${SDK_IMAGE} AS build
 # A directory of the context that holds an already published akkakv; empty: it is compiled here.

@@ -31,7 +31,7 @@ services:
       dockerfile: docker/Dockerfile
       args:
         SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
-        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/aspnet:10.0}
+        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
         PUBLISHED: ${PUBLISHED:-}
     environment:
       AKKAKV_ROLES: data
