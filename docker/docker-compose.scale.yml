@@ -5,6 +5,10 @@
 #   docker compose -f docker/docker-compose.scale.yml up -d --scale data=3         # and gives them back before it stops
 # http://127.0.0.1:7040/ shows it. Works with docker-compose 1.29 as well. What all containers share is in hocon/scale.conf.
 
+# Export CLUSTER_SECRET before you start anything but a trial.
+x-secret: &secret
+  CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
+
 x-node: &node
   image: ${AKKAKV_IMAGE:-akkakv:latest}
   command: ["node", "/etc/akkakv/scale.conf"]
@@ -34,6 +38,7 @@ services:
         RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
         PUBLISHED: ${PUBLISHED:-}
     environment:
+      <<: *secret
       AKKAKV_ROLES: data
     # Six, if you want to begin with two masters.
     scale: 3
@@ -48,25 +53,25 @@ services:
 
   sentinel-1:
     <<: *sentinel
-    environment: { AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-1 }
+    environment: { <<: *secret, AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-1 }
     volumes: ["sentinel-1:/data"]
     networks: { akkakv: { ipv4_address: 172.30.71.21 } }
 
   sentinel-2:
     <<: *sentinel
-    environment: { AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-2 }
+    environment: { <<: *secret, AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-2 }
     volumes: ["sentinel-2:/data"]
     networks: { akkakv: { ipv4_address: 172.30.71.22 } }
 
   sentinel-3:
     <<: *sentinel
-    environment: { AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-3 }
+    environment: { <<: *secret, AKKAKV_ROLES: sentinel, AKKAKV_NAME: sentinel-3 }
     volumes: ["sentinel-3:/data"]
     networks: { akkakv: { ipv4_address: 172.30.71.23 } }
 
   router:
     <<: *node
-    environment: { AKKAKV_ROLES: gateway, AKKAKV_NAME: router }
+    environment: { <<: *secret, AKKAKV_ROLES: gateway, AKKAKV_NAME: router }
     ports: ["127.0.0.1:${ROUTER_PORT:-7000}:6380", "127.0.0.1:${PAGE_PORT:-7040}:8080"]
     volumes: ["router:/data"]
     networks: { akkakv: { ipv4_address: 172.30.71.31 } }

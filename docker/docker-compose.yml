@@ -7,6 +7,10 @@
 # What all of them share is in hocon/compose.conf; what each one is, its environment says. Addresses are fixed, because a sentinel tells clients
 # addresses and they must mean the same to everybody.
 
+# Export CLUSTER_SECRET before you start anything but a trial.
+x-secret: &secret
+  CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
+
 x-node: &node
   image: ${AKKAKV_IMAGE:-akkakv:latest}
   command: ["node", "/etc/akkakv/compose.conf"]
@@ -43,6 +47,7 @@ services:
         RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
         PUBLISHED: ${PUBLISHED:-}
     environment:
+      <<: *secret
       AKKAKV_ROLES: data
       AKKAKV_NAME: data-1
       AKKAKV_GATEWAY_ANNOUNCE_HOST: 172.30.70.11
@@ -53,6 +58,7 @@ services:
   data-2:
     <<: *data
     environment:
+      <<: *secret
       AKKAKV_ROLES: data
       AKKAKV_NAME: data-2
       AKKAKV_GATEWAY_ANNOUNCE_HOST: 172.30.70.12
@@ -64,6 +70,7 @@ services:
   data-3:
     <<: *data
     environment:
+      <<: *secret
       AKKAKV_ROLES: data
       AKKAKV_NAME: data-3
       AKKAKV_GATEWAY_ANNOUNCE_HOST: 172.30.70.13
@@ -75,6 +82,7 @@ services:
   sentinel-1:
     <<: *sentinel
     environment:
+      <<: *secret
       AKKAKV_ROLES: sentinel
       AKKAKV_NAME: sentinel-1
       AKKAKV_SENTINEL_ANNOUNCE_HOST: 172.30.70.21
@@ -85,6 +93,7 @@ services:
   sentinel-2:
     <<: *sentinel
     environment:
+      <<: *secret
       AKKAKV_ROLES: sentinel
       AKKAKV_NAME: sentinel-2
       AKKAKV_SENTINEL_ANNOUNCE_HOST: 172.30.70.22
@@ -95,6 +104,7 @@ services:
   sentinel-3:
     <<: *sentinel
     environment:
+      <<: *secret
       AKKAKV_ROLES: sentinel
       AKKAKV_NAME: sentinel-3
       AKKAKV_SENTINEL_ANNOUNCE_HOST: 172.30.70.23
@@ -105,6 +115,7 @@ services:
   router:
     <<: *node
     environment:
+      <<: *secret
       AKKAKV_ROLES: gateway
       AKKAKV_NAME: router
       AKKAKV_CLUSTER_ANNOUNCE_HOST: 172.30.70.31
