@@ -66,14 +66,19 @@ internal static partial class EnvironmentLayer
                 foreach (string key in MasterKeys)
                     paths.TryAdd(VariableOf($"{master}.{key}"), $"{master}.{key}");
             }
+            else if (parts is [_, var port, "users", var user, _])
+            {
+                string passwordFile = $"{SettingPath.Join($"akkakv.{port}.users", user)}.password-file";
+                paths.TryAdd(VariableOf(passwordFile), passwordFile);
+            }
         }
-        foreach (string path in RedisParameters.PathsOfSection)
+        foreach (string path in RedisParameters.PathsOfSection.Concat(FormerPaths.All))
             paths.TryAdd(VariableOf(path), path);
         return paths;
     }
 
     private static readonly string[] MasterKeys =
-        ["host", "port", "quorum", "down-after", "failover-timeout", "parallel-syncs", "trust-hard-evidence", "user", "password"];
+        ["host", "port", "quorum", "down-after", "failover-timeout", "parallel-syncs", "trust-hard-evidence", "user", "password", "password-file"];
 
     private static bool TryMaster(string variable, Dictionary<string, string> paths, out string path)
     {

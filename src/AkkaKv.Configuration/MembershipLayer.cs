@@ -70,17 +70,22 @@ internal static class MembershipLayer
         SetList("akkakv.sentinel.voters", cluster.Voters.Select(voter => voter.Name));
         SetNumber("akkakv.sentinel.master-defaults.quorum", (cluster.Voters.Count / 2) + 1);
         Set("akkakv.sentinel.master-defaults.user", TextOf(effective, "akkakv.replication.master-user") ?? "");
-        Set("akkakv.sentinel.master-defaults.password", PasswordOf(effective));
+        var (password, passwordFile) = PasswordOf(effective);
+        Set("akkakv.sentinel.master-defaults.password", password);
+        Set("akkakv.sentinel.master-defaults.password-file", passwordFile);
         Set("akkakv.cluster.host", ownHost);
         Set("akkakv.cluster.announce-host", host);
         SetNumber("akkakv.cluster.port", member.BusPort);
         SetList("akkakv.cluster.seeds", cluster.Voters.Select(voter => new HostPort(voter.Node.Host, voter.BusPort).ToString()));
         Set("akkakv.cluster.secret", cluster.Secret);
+        Set("akkakv.cluster.secret-file", "");
     }
 
     /// <summary>Where nodes have a password, they have it for each other, too.</summary>
-    private static string PasswordOf(SettingsLayer effective) =>
-        TextOf(effective, "akkakv.replication.master-password") is { Length: > 0 } password ? password : TextOf(effective, "akkakv.gateway.password") ?? "";
+    private static (string Text, string File) PasswordOf(SettingsLayer effective) =>
+        SecretOf(effective, "akkakv.replication.master-password") is not ("", "") and var password ? password : SecretOf(effective, "akkakv.gateway.password");
+
+    private static (string Text, string File) SecretOf(SettingsLayer layer, string path) => (TextOf(layer, path) ?? "", TextOf(layer, SecretSettings.FileSettingOf(path)) ?? "");
 
     private static string? TextOf(SettingsLayer layer, string path) => layer.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting) ? setting.Entry.Text : null;
 }

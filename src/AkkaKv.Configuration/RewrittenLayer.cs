@@ -25,7 +25,7 @@ internal static class RewrittenLayer
             foreach (RewrittenSetting setting in file.Read())
             {
                 string? declared = effective.Settings.TryGetValue(setting.Path, out (SettingEntry Entry, SettingSource Source) now) ? now.Entry.Text : null;
-                if (RewrittenSettings.MarkOf(declared) != setting.InsteadOf)
+                if (RewrittenSettings.MarkOf(declared) != setting.InsteadOf || ComesFromFile(setting.Path, effective))
                 {
                     overruled.Add(setting.Path);
                     continue;
@@ -44,4 +44,7 @@ internal static class RewrittenLayer
         }
         return (standing, overruled);
     }
+
+    private static bool ComesFromFile(string path, SettingsLayer effective) =>
+        SecretSettings.Is(path) && effective.Settings.GetValueOrDefault(SecretSettings.FileSettingOf(path)).Entry is { Text.Length: > 0 };
 }

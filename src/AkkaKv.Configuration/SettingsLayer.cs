@@ -14,14 +14,21 @@ internal sealed class SettingsLayer
     public IReadOnlyDictionary<string, (SettingEntry Entry, SettingSource Source)> Settings => _settings;
 
     /// <summary>Gives one setting a value; a later value replaces an earlier one.</summary>
-    public void Set(string path, SettingEntry entry, SettingSource source) => _settings[path] = (entry, source);
+    public void Set(string path, SettingEntry entry, SettingSource source) => _settings[FormerPaths.Resolve(path)] = (entry, source);
 
     /// <summary>Takes a setting away.</summary>
     public void Remove(string path) => _settings.Remove(path);
 
     /// <summary>Lays another layer's settings over this one's.</summary>
+    /// <remarks>A secret replaces the file that this layer names for it, and the reverse. An empty one does not, so an unset variable cannot remove a password file.</remarks>
     public void Lay(SettingsLayer over)
     {
+        foreach ((string path, (SettingEntry entry, SettingSource _)) in over._settings)
+        {
+            if (entry.Text.Length > 0 && SecretSettings.AlternativeOf(path) is { } other && _settings.ContainsKey(other))
+                _settings[other] = (new SettingEntry(""), new SettingSource(null));
+        }
+
         foreach ((string path, (SettingEntry entry, SettingSource source)) in over._settings)
             _settings[path] = (entry, source);
     }

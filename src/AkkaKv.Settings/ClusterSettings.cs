@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
@@ -36,7 +37,7 @@ public sealed record ClusterSettings
     public required IReadOnlyList<HostPort> Seeds { get; init; }
 
     /// <summary>Only processes that know it are let in.</summary>
-    public required string Secret { get; init; }
+    public required RotatingSecret Secret { get; init; }
 
     /// <summary>Whether remoting is encrypted, by the certificates of <see cref="TlsSettings"/>.</summary>
     public required bool Tls { get; init; }
@@ -61,7 +62,7 @@ public sealed record ClusterSettings
             AnnounceHost = reader.Text($"{At}.announce-host"),
             AnnouncePort = reader.Port($"{At}.announce-port", allowZero: true),
             Seeds = reader.Endpoints($"{At}.seeds"),
-            Secret = reader.Text($"{At}.secret"),
+            Secret = reader.Secrets.Read($"{At}.secret", reader.Text($"{At}.previous-secret"), SecretLengthMin),
             Tls = reader.Switch($"{At}.tls"),
             ConfigFile = reader.Text($"{At}.config-file"),
             PulseInterval = reader.Duration($"{At}.pulse-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
@@ -69,8 +70,10 @@ public sealed record ClusterSettings
         // An actor system's name is part of every address of it; Akka allows no more than this in it.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))
             reader.Report($"{At}.name", $"expected letters, digits and hyphens, the first one no hyphen, found '{settings.Name}'");
-        if (settings is { Enabled: true, Secret.Length: < SecretLengthMin, ConfigFile: "" })
+        if (settings is { Enabled: true, Secret.Current.Length: < SecretLengthMin, ConfigFile: "" } && reader.Text($"{At}.secret-file").Length == 0)
             reader.Report($"{At}.secret", $"expected at least {SecretLengthMin} characters, because {At}.port is set");
+        if (reader.Text($"{At}.previous-secret").Length is > 0 and < SecretLengthMin)
+            reader.Report($"{At}.previous-secret", $"expected at least {SecretLengthMin} characters, or nothing");
         return settings;
     }
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
 using AkkaKv.Network;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
@@ -37,8 +38,14 @@ public sealed record GatewaySettings
     /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (TellsTlsPort || Port == 0) ? TlsPort : Port;
 
+    /// <summary>The default user's password as it is configured. CONFIG SET does not change it.</summary>
+    public required RotatingSecret Password { get; init; }
+
     /// <summary>The users at the start, lines of "user NAME rules".</summary>
     public required string UserLines { get; init; }
+
+    /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
+    public required IReadOnlyDictionary<string, RotatingSecret> UserPasswords { get; init; }
 
     /// <summary>rename-command: the commands by the names that clients call them by.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
@@ -71,7 +78,9 @@ public sealed record GatewaySettings
             UnixSocket = unixSocket.Length == 0 ? null : new UnixSocketSettings(unixSocket, permissions) { Group = group },
             AnnounceHost = announceHost,
             AnnouncePort = announcePort,
+            Password = reader.Secrets.Read($"{At}.password"),
             UserLines = users,
+            UserPasswords = GatewayUsers.ReadPasswords(reader, At),
             Commands = commands,
             NormalOutput = OutputBufferLimit.Read(reader, $"{At}.output-buffer-limit.normal"),
             ReplicaOutput = OutputBufferLimit.Read(reader, $"{At}.output-buffer-limit.replica"),

@@ -41,6 +41,19 @@ internal static class GatewayUsers
         return lines.ToString();
     }
 
+    /// <summary>The passwords of the users that have a <c>password-file</c>, by name.</summary>
+    public static Dictionary<string, RotatingSecret> ReadPasswords(SettingsReader reader, string at)
+    {
+        var passwords = new Dictionary<string, RotatingSecret>(StringComparer.Ordinal);
+        foreach (string name in reader.Names($"{at}.users"))
+        {
+            if (reader.Secrets.ReadOptionalFile($"{SettingPath.Join($"{at}.users", name)}.password") is { } password)
+                passwords.Add(name, password);
+        }
+
+        return passwords;
+    }
+
     private static string ReadFile(SettingsReader reader, string path, string file)
     {
         try

@@ -15,6 +15,9 @@ public sealed record NodeSettings
     /// <summary>The name of this process in the cluster and among the voters; never empty.</summary>
     public required string Name { get; init; }
 
+    /// <summary>The zone as it is configured; empty: none is named.</summary>
+    public string Zone => Get(Setting.AvailabilityZone);
+
     /// <summary>Directory of learned state, as written in the settings.</summary>
     public required string DataDir { get; init; }
 
@@ -75,6 +78,12 @@ public sealed record NodeSettings
     /// <summary>Certificates of all ports and links.</summary>
     public TlsSettings Tls { get; init; } = new();
 
+    /// <summary>The files that secrets come from.</summary>
+    public IReadOnlyList<SecretFile> SecretFiles { get; init; } = [];
+
+    /// <summary>Whether <c>max-memory</c> was given as a percentage. <see cref="Values"/> has it in bytes.</summary>
+    public bool IsMaxMemoryRelative { get; init; }
+
     /// <summary>The port for operators.</summary>
     public HttpSettings Http { get; init; } = new();
 
@@ -95,6 +104,9 @@ public sealed record NodeSettings
 
     /// <summary>The paths at which an earlier CONFIG REWRITE stands over the configuration.</summary>
     public IReadOnlySet<string> Rewritten { get; init; } = new HashSet<string>();
+
+    /// <summary>The file that the secret at a path comes from; null if it has none.</summary>
+    public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
     /// <summary>Stands for what the configuration declares at a path.</summary>
     public string MarkOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.MarkOf(null));
@@ -170,6 +182,8 @@ public sealed record NodeSettings
             Log = LogSettings.Read(reader),
             Values = reader.ReadAllRows(),
             Parameters = RedisParameters.Read(reader),
+            SecretFiles = reader.Secrets.Files,
+            IsMaxMemoryRelative = SettingText.TryPercentage(reader.ListText(Setting.MaxMemory.Path!), out _),
         };
         settings = settings with
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
@@ -18,6 +19,9 @@ public sealed record ReplicationSettings
 
     /// <summary>In a cluster a master writes only by a lease from a majority of the sentinels.</summary>
     public bool Fencing { get; init; }
+
+    /// <summary>The password for the master as it is configured. CONFIG SET does not change it.</summary>
+    public required RotatingSecret MasterPassword { get; init; }
 
     /// <summary>Replies that wait for a majority.</summary>
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
@@ -40,6 +44,7 @@ public sealed record ReplicationSettings
             MasterName = reader.RequiredText($"{At}.master-name", "the name of a master"),
             RoleWait = reader.Duration($"{At}.role-wait", TimeSpan.Zero, TimeSpan.FromMinutes(10)),
             Fencing = reader.Switch($"{At}.fencing"),
+            MasterPassword = reader.Secrets.Read($"{At}.master-password"),
         };
 
         // Problems are listed in the order of reading, which differs from reference.conf's for these two.

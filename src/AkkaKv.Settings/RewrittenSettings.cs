@@ -40,8 +40,8 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
             using var document = JsonDocument.Parse(bytes);
             return
             [
-                .. document.RootElement.EnumerateObject().Select(setting => new RewrittenSetting(
-                    setting.Name, setting.Value.GetProperty("value").GetString(), setting.Value.GetProperty("instead-of").GetString() ?? "")),
+                .. document.RootElement.EnumerateObject().Select(setting => FormerPaths.Resolve(new RewrittenSetting(
+                    setting.Name, setting.Value.GetProperty("value").GetString(), setting.Value.GetProperty("instead-of").GetString() ?? ""))),
             ];
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)

@@ -6,10 +6,21 @@ public static class SecretSettings
     /// <summary>What is printed in place of a secret that is set.</summary>
     public const string Mask = "********";
 
+    private const string FileSuffix = "-file";
+
     /// <summary>True for settings whose last name is a secret's.</summary>
     public static bool Is(string path)
     {
         ReadOnlySpan<char> name = path.AsSpan(path.LastIndexOf('.') + 1);
-        return name is "secret" or "rules" or "rename-commands" || name.EndsWith("password", StringComparison.Ordinal);
+        return name is "secret" or "previous-secret" or "rules" or "rename-commands" || name.EndsWith("password", StringComparison.Ordinal);
     }
+
+    /// <summary>The setting that names the file of a secret.</summary>
+    public static string FileSettingOf(string path) => path + FileSuffix;
+
+    /// <summary>The other way to give the same secret: <c>X-file</c> for <c>X</c>, and the reverse. Null for other settings.</summary>
+    public static string? AlternativeOf(string path) =>
+        Is(path) ? FileSettingOf(path)
+        : path.EndsWith(FileSuffix, StringComparison.Ordinal) && Is(path[..^FileSuffix.Length]) ? path[..^FileSuffix.Length]
+        : null;
 }

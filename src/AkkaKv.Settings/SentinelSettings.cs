@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -32,16 +33,19 @@ public sealed record SentinelSettings
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (TlsLinks || Port == 0) ? TlsPort : Port;
 
     /// <summary>Clients must AUTH with it; empty: none.</summary>
-    public required string Password { get; init; }
+    public required RotatingSecret Password { get; init; }
 
     /// <summary>Further users, lines of "user NAME rules"; each character is one byte.</summary>
     public string UserLines { get; init; } = "";
+
+    /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
+    public required IReadOnlyDictionary<string, RotatingSecret> UserPasswords { get; init; }
 
     /// <summary>User and password for Redis Sentinels among the voters; without a password <see cref="Password"/> is tried.</summary>
     public required string PeerUser { get; init; }
 
     /// <summary>See <see cref="PeerUser"/>.</summary>
-    public required string PeerPassword { get; init; }
+    public required RotatingSecret PeerPassword { get; init; }
 
     /// <summary>Slots move by themselves, so that the load of the shards is even.</summary>
     public bool Balances { get; init; } = true;
@@ -89,10 +93,11 @@ public sealed record SentinelSettings
             TlsLinks = reader.Switch($"{At}.tls-links"),
             AnnounceHost = reader.Text($"{At}.announce-host"),
             AnnouncePort = reader.Port($"{At}.announce-port", allowZero: true),
-            Password = reader.Text($"{At}.password"),
+            Password = reader.Secrets.Read($"{At}.password"),
             UserLines = GatewayUsers.ReadDeclared(reader, At, SentinelPortTable.Value),
+            UserPasswords = GatewayUsers.ReadPasswords(reader, At),
             PeerUser = reader.Text($"{At}.peer-user"),
-            PeerPassword = reader.Text($"{At}.peer-password"),
+            PeerPassword = reader.Secrets.Read($"{At}.peer-password"),
             ResolveHostnames = reader.Switch($"{At}.resolve-hostnames"),
             AnnounceHostnames = reader.Switch($"{At}.announce-hostnames"),
             DenyScriptsReconfig = reader.Switch($"{At}.deny-scripts-reconfig"),
@@ -178,7 +183,7 @@ public sealed record WatchedMasterSettings
     public required string User { get; init; }
 
     /// <summary>Password for the watched instances; empty: none.</summary>
-    public required string Password { get; init; }
+    public required RotatingSecret Password { get; init; }
 
     internal static WatchedMasterSettings Read(SettingsReader reader, string name, string at, string? defaults)
     {
@@ -202,7 +207,7 @@ public sealed record WatchedMasterSettings
             RenameCommands = Renamed(reader, $"{at}.rename-commands", Default("rename-commands")),
             Known = DeclaredKnowledge.Read(reader, at, defaults),
             User = reader.Text($"{at}.user", Default("user")),
-            Password = reader.Text($"{at}.password", Default("password")),
+            Password = defaults is null ? reader.Secrets.Read($"{at}.password") : reader.Secrets.ReadOptional($"{at}.password") ?? reader.Secrets.Read($"{defaults}.password"),
         };
     }
 

@@ -73,6 +73,14 @@ public static class SettingText
         return true;
     }
 
+    /// <summary>From 1% to 100%. 0% is refused, because a limit of 0 means no limit.</summary>
+    public static bool TryPercentage(string text, out decimal percent)
+    {
+        (string number, string unit) = Split(text);
+        percent = 0;
+        return unit == "%" && decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out percent) && percent is >= 1 and <= 100;
+    }
+
     private static (string Number, string Unit) Split(string text)
     {
         text = text.Trim();

@@ -34,6 +34,9 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     /// <summary>Holds the files that settings name.</summary>
     public IDisk Disk => disk;
 
+    /// <summary>Reads passwords and their files.</summary>
+    internal SecretReader Secrets => field ??= new SecretReader(this);
+
     /// <summary>What was found wrong so far, in the order of reading.</summary>
     public IReadOnlyList<SettingsProblem> Problems => _problems;
 
@@ -89,6 +92,13 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return entry?.Text ?? "";
     }
 
+    /// <summary>A text that has no default; null if it is not given.</summary>
+    public string? OptionalText(string path)
+    {
+        _asked.Add(path);
+        return entries.ContainsKey(path) ? Text(path) : null;
+    }
+
     /// <summary>A list as one text, with commas.</summary>
     public string ListText(string path) => Find(path, null)?.Text ?? "";
 
@@ -117,24 +127,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     }
 
     /// <summary>The password itself, or what stands in the file whose name is in PATH-file.</summary>
-    public string Password(string path)
-    {
-        string given = Text(path);
-        string file = Text($"{path}-file");
-        if (file.Length == 0)
-            return given;
-        if (given.Length > 0)
-            Report($"{path}-file", $"expected nothing, because {path} is given");
-        try
-        {
-            return disk.ReadAllText(file).TrimEnd('\r', '\n');
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            Report($"{path}-file", $"expected a file that can be read: {exception.Message}");
-            return "";
-        }
-    }
+    public string Password(string path) => Secrets.Read(path).Current;
 
     /// <summary>on/off, yes/no or true/false.</summary>
     public bool Switch(string path, string? orElse = null) =>
@@ -159,6 +152,16 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     public long Bytes(string path, long min, long max, string? orElse = null) =>
         Read(path, orElse, $"{SettingText.BytesForms}, from {min} to {max} bytes", (string text, out long value) =>
             SettingText.TryBytes(text, out value) && value >= min && value <= max);
+
+    /// <inheritdoc/>
+    public long MemoryLimit(string path) =>
+        Read(path, null, $"{SettingText.BytesForms}, or a percentage from 1% to 100%", (string text, out long value) =>
+        {
+            if (!SettingText.TryPercentage(text, out decimal percent))
+                return SettingText.TryBytes(text, out value);
+            value = (long)(ContainerMemory.ReadLimitBytes(disk) * percent / 100);
+            return true;
+        });
 
     /// <summary>One of the listed words.</summary>
     public T Choice<T>(string path, params (string Word, T Value)[] choices) =>

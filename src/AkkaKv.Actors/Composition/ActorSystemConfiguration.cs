@@ -38,7 +38,7 @@ internal static class ActorSystemConfiguration
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.public-hostname = {Quote(cluster.ReachableHost)}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.public-port = {cluster.ReachablePort}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.enable-ssl = {(cluster.Tls ? "on" : "off")}")
-            .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.secure-cookie = {Quote(cluster.Secret)}")
+            .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.secure-cookie = {Quote(cluster.Secret.Current)}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.roles = [{string.Join(", ", Roles(settings).Select(Quote))}]")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct().Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
         // The first seed node founds a cluster if nobody answers so soon; the others only ask again.

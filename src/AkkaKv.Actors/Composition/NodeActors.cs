@@ -11,6 +11,7 @@ using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Secrets;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -35,6 +36,9 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
+    public SecretReloader? Secrets { get; private set; }
 
     /// <summary>The keyspace, if the node has one.</summary>
     public IActorRef Keyspace { get; private set; } = ActorRefs.Nobody;
@@ -78,6 +82,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
 
         void Finish()
         {
+            Secrets = new SecretReloader(_settings.SecretFiles, context.Files, Log);
             AreStarted = true;
             listening();
         }
@@ -132,6 +137,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
     /// <inheritdoc/>
     public void Terminate(Action terminated)
     {
+        context.Files.Dispose();
         if (_system is not { } system)
             terminated();
         else if (_cluster is { } cluster)
@@ -170,7 +176,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         }
 
         var maxClients = OpenFileLimit.FitAtStart(context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
-        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
+        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret.Current), "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
 

@@ -1,5 +1,6 @@
 using AkkaKv.Node;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Secrets;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
@@ -10,4 +11,8 @@ namespace AkkaKv.Actors.Composition;
 /// <param name="Systems">Creates and ends its actor systems.</param>
 /// <param name="Queue">The life cycle's queue, on which all composition runs.</param>
 /// <param name="Control">How actors stop the node.</param>
-internal sealed record NodeContext(NodeSettings Settings, Machine Machine, IActorSystems Systems, SerialQueue Queue, INodeControl Control);
+internal sealed record NodeContext(NodeSettings Settings, Machine Machine, IActorSystems Systems, SerialQueue Queue, INodeControl Control)
+{
+    /// <summary>Polls the node's secret and certificate files until its actors end.</summary>
+    public FileWatcher Files { get; } = new(Machine.Disk, Machine.Workers);
+}

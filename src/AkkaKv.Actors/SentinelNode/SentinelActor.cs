@@ -59,7 +59,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var scripts = new SentinelScripts(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelDirectory(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password, settings.Sentinel.UserLines, machine.Random) { RedisVersion = _profile.RedisVersion };
+        var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines, machine.Random) { RedisVersion = _profile.RedisVersion };
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReports(_masters, _peers, _shards, ownNode);

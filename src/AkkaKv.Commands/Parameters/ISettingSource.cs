@@ -33,6 +33,9 @@ public interface ISettingSource
     /// <summary>A size in bytes.</summary>
     long Bytes(string path, long min, long max, string? orElse = null);
 
+    /// <summary>A size, or a percentage of the container's memory, in bytes.</summary>
+    long MemoryLimit(string path);
+
     /// <summary>A size, or a share of the data's limit.</summary>
     ClientMemoryLimit ClientMemory(string path);
 

@@ -43,7 +43,7 @@ public static class Setting
         Row("enable-debug-command", WhoMay, s => s.DebugCommand, (s, v) => s.DebugCommand = v, "akkakv.gateway.enable-debug-command", Fixed);
     public static readonly Setting<ProtectedAction> ProtectedConfigs =
         Row("enable-protected-configs", WhoMay, s => s.ProtectedConfigs, (s, v) => s.ProtectedConfigs = v, "akkakv.gateway.enable-protected-configs", Fixed);
-    public static readonly Setting<string> RequirePass = Row("requirepass", AnyText, s => s.RequirePass, (s, v) => s.RequirePass = v, "akkakv.gateway.password", Password);
+    public static readonly Setting<string> RequirePass = Row("requirepass", SecretText, s => s.RequirePass, (s, v) => s.RequirePass = v, "akkakv.gateway.password", Password);
     public static readonly Setting<string> AclFile = Row("aclfile", AnyText, s => s.AclFile, (s, v) => s.AclFile = v, "akkakv.gateway.acl-file", Fixed | OfOneNode | EmptyIsValue);
     public static readonly Setting<long> AclLogMaxLength = Row("acllog-max-len", Number(0), s => s.AclLogMaxLength, (s, v) => s.AclLogMaxLength = v);
     public static readonly Setting<bool> AclAllChannelsByDefault =
@@ -54,10 +54,10 @@ public static class Setting
     public static readonly Setting<bool> TlsReplication = Row("tls-replication", YesNo, false, "akkakv.replication.tls");
     public static readonly Setting<string> TlsCertFile = Row("tls-cert-file", AnyText, "", "akkakv.tls.cert-file", OfOneNode);
     public static readonly Setting<string> TlsKeyFile = Row("tls-key-file", AnyText, "", "akkakv.tls.key-file", OfOneNode);
-    public static readonly Setting<string> TlsKeyPassword = Row("tls-key-file-pass", KeyPassword, "", "akkakv.tls.key-password", OfOneNode | Password | Secret);
+    public static readonly Setting<string> TlsKeyPassword = Row("tls-key-file-pass", SecretText, "", "akkakv.tls.key-password", OfOneNode | Password | Secret);
     public static readonly Setting<string> TlsClientCertFile = Row("tls-client-cert-file", AnyText, "", "akkakv.tls.client-cert-file", OfOneNode);
     public static readonly Setting<string> TlsClientKeyFile = Row("tls-client-key-file", AnyText, "", "akkakv.tls.client-key-file", OfOneNode);
-    public static readonly Setting<string> TlsClientKeyPassword = Row("tls-client-key-file-pass", KeyPassword, "", "akkakv.tls.client-key-password", OfOneNode | Password | Secret);
+    public static readonly Setting<string> TlsClientKeyPassword = Row("tls-client-key-file-pass", SecretText, "", "akkakv.tls.client-key-password", OfOneNode | Password | Secret);
     public static readonly Setting<string> TlsCaFile = Row("tls-ca-cert-file", AnyText, "", "akkakv.tls.ca-file", OfOneNode);
     public static readonly Setting<string> TlsCaDir = Row("tls-ca-cert-dir", AnyText, "", "akkakv.tls.ca-dir", OfOneNode);
     public static readonly Setting<string> TlsAuthClients = Row("tls-auth-clients", ClientAuth, "yes", "akkakv.tls.auth-clients");
@@ -71,7 +71,7 @@ public static class Setting
     // Data.
     public static readonly Setting<int> Databases =
         Row("databases", Whole(1) with { Read = (source, path) => source.Whole(path, 1, 16384) }, s => s.Databases, (s, v) => s.Databases = v, "akkakv.keyspace.databases", Fixed);
-    public static readonly Setting<long> MaxMemory = Row("maxmemory", Size(0), s => s.MaxMemory, (s, v) => s.MaxMemory = v, "akkakv.keyspace.max-memory");
+    public static readonly Setting<long> MaxMemory = Row("maxmemory", MemoryLimit, s => s.MaxMemory, (s, v) => s.MaxMemory = v, "akkakv.keyspace.max-memory");
     public static readonly Setting<ClientMemoryLimit> MaxMemoryClients =
         Row("maxmemory-clients", ClientMemory, s => s.MaxMemoryClients, (s, v) => s.MaxMemoryClients = v, "akkakv.keyspace.max-client-memory");
     public static readonly Setting<EvictionPolicy> MaxMemoryPolicy =
@@ -181,7 +181,7 @@ public static class Setting
     public static readonly Setting<TimeSpan> MinReplicasMaxLag =
         Row("min-replicas-max-lag", Seconds(0), s => TimeSpan.FromSeconds(s.MinReplicasMaxLagSeconds), (s, v) => s.MinReplicasMaxLagSeconds = (int)v.TotalSeconds, "akkakv.replication.min-replicas-max-lag", alias: "min-slaves-max-lag");
     public static readonly Setting<string> SourceAddress = Row("bind-source-addr", AnyText, "", "akkakv.replication.source-address", OfOneNode);
-    public static readonly Setting<string> MasterPassword = Row("masterauth", AnyText, "", "akkakv.replication.master-password", Password, alias: "primaryauth");
+    public static readonly Setting<string> MasterPassword = Row("masterauth", SecretText, "", "akkakv.replication.master-password", Password, alias: "primaryauth");
     public static readonly Setting<string> MasterUser = Row("masteruser", AnyText, "", "akkakv.replication.master-user", Password, alias: "primaryuser");
     public static readonly Setting<TimeSpan> ReplTimeout = Row("repl-timeout", Seconds(1, shortestMs: 200), TimeSpan.FromSeconds(60), "akkakv.replication.timeout");
     public static readonly Setting<TimeSpan> ReplPingPeriod =
@@ -219,8 +219,7 @@ public static class Setting
     public static readonly Setting<bool> LatencyTracking = Row("latency-tracking", YesNo, s => s.LatencyTracking, (s, v) => s.LatencyTracking = v);
     public static readonly Setting<double[]> LatencyPercentiles =
         Row("latency-tracking-info-percentiles", Percentiles, s => s.LatencyPercentiles, (s, v) => s.LatencyPercentiles = v, traits: SeveralWords | AlwaysWritten);
-    public static readonly Setting<string> AvailabilityZone =
-        Row("availability-zone", CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null), "", traits: OfOneNode);
+    public static readonly Setting<string> AvailabilityZone = Row("availability-zone", ZoneName, "", "akkakv.zone", OfOneNode);
     public static readonly Setting<bool> ClusterEnabled = Row("cluster-enabled", YesNo, false, traits: Fixed);
     public static readonly Setting<int> Hz = Row("hz", Whole(0), s => s.Hz, (s, v) => s.Hz = v, "akkakv.keyspace.hz");
 

@@ -20,7 +20,21 @@ internal static class SettingTypes
 
     public static readonly SettingType<string> AnyText = CheckedText(_ => null);
 
-    public static readonly SettingType<string> KeyPassword = AnyText with { Read = (source, path) => source.Password(path) };
+    public static readonly SettingType<string> SecretText = AnyText with { Read = (source, path) => source.Password(path) };
+
+    /// <summary>Only the configuration takes a percentage. CONFIG SET refuses one, as Redis does.</summary>
+    public static readonly SettingType<long> MemoryLimit = Size(0) with { Read = (source, path) => source.MemoryLimit(path) };
+
+    public static readonly SettingType<string> ZoneName = CheckedText(text => text.Any(char.IsControl) ? "argument must not contain control characters" : null) with
+    {
+        Read = (source, path) =>
+        {
+            string name = source.Text(path);
+            if (name.Any(char.IsControl))
+                source.Report(path, "expected a name without line ends or other control characters");
+            return name;
+        },
+    };
 
     public static readonly SettingType<string> Addresses = AnyText with { Read = (source, path) => source.Addresses(path) };
 

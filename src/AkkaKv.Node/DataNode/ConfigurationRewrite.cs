@@ -39,7 +39,15 @@ internal sealed class ConfigurationRewrite
         var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), PresentValues()))),
     };
 
-    private IReadOnlyList<RedisConfParameter> PresentValues() => RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings());
+    /// <summary>A line in a redis.conf overrides the environment, so none is added for a value that the next start must work out again.</summary>
+    private IEnumerable<RedisConfParameter> PresentValues() => RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings())
+        .Where(parameter => !ComesFromFile(ConfigTable.Find(parameter.Name)))
+        .Select(parameter => FollowsContainer(parameter) ? parameter with { Lines = [parameter.Lines[0] with { IsDefault = true }] } : parameter);
+
+    private bool ComesFromFile(ConfigParameter? parameter) => _settings.SecretFileOf(parameter?.Path) is not null;
+
+    private bool FollowsContainer(RedisConfParameter parameter) =>
+        parameter.Name == Setting.MaxMemory.Name && _settings.IsMaxMemoryRelative && _engine.Settings.MaxMemory == _settings.Get(Setting.MaxMemory);
 
     private static string? Write(Action write)
     {
@@ -72,7 +80,7 @@ internal sealed class ConfigurationRewrite
     /// What can change at run time. Whom a node follows is the sentinels' knowledge in a cluster, and its own otherwise.
     /// </summary>
     private IEnumerable<ConfigParameter> Kept() =>
-        ConfigTable.All.Where(parameter => parameter == Setting.ReplicaOf ? !_settings.Cluster.Enabled : parameter.IsAdjustable);
+        ConfigTable.All.Where(parameter => parameter == Setting.ReplicaOf ? !_settings.Cluster.Enabled : parameter.IsAdjustable && !ComesFromFile(parameter));
 
     private bool WasKept(ConfigParameter parameter) =>
         RedisParameters.ToSettings(parameter, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));

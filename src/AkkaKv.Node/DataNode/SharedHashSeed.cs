@@ -19,10 +19,11 @@ internal static class SharedHashSeed
     /// <summary>The seed for new data.</summary>
     public static ulong Of(ClusterSettings cluster)
     {
-        if (_last is { } last && last.Secret == cluster.Secret && last.Name == cluster.Name)
+        var secret = cluster.Secret.Current;
+        if (_last is { } last && last.Secret == secret && last.Name == cluster.Name)
             return last.Seed;
-        var bytes = Rfc2898DeriveBytes.Pbkdf2(cluster.Secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
-        return (_last = new Derivation(cluster.Secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
+        var bytes = Rfc2898DeriveBytes.Pbkdf2(secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
+        return (_last = new Derivation(secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
     }
 
     private sealed record Derivation(string Secret, string Name, ulong Seed);

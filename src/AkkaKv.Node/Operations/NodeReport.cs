@@ -11,6 +11,9 @@ public sealed record NodeReport
     /// <summary>Roles of this node that did not answer in time: it has only begun to start, or a script holds up everybody.</summary>
     public RoleSet Silent { get; init; }
 
+    /// <summary>Whether a secret's file cannot be used as it is now, so that an older value is in force.</summary>
+    public bool HasSecretReloadFailed { get; init; }
+
     /// <summary>Whether the node has been told to stop.</summary>
     public bool IsStopping { get; init; }
 

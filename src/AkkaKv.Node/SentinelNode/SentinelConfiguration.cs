@@ -80,7 +80,7 @@ internal static class SentinelConfiguration
             .Aggregate(CommandNames.Usual, (names, parts) => names.With(parts[0], parts[1])),
         TrustHardEvidence = master.TrustHardEvidence,
         AuthUser = master.User.Length > 0 ? master.User : null,
-        AuthPassword = master.Password.Length > 0 ? master.Password : null,
+        AuthPassword = master.Password.Value.IsSet ? master.Password.Current : null,
     };
 
     private static HostPort Address(HostPort address) => new(address.Host, address.Port);
@@ -93,7 +93,7 @@ internal static class SentinelConfiguration
         AnnounceIp = settings.AnnounceHost,
         AnnouncePort = settings.AnnouncePort,
         SentinelUser = settings.PeerUser,
-        SentinelPassword = settings.PeerPassword,
+        SentinelPassword = settings.PeerPassword.Current,
     })
     with
     {

@@ -65,7 +65,7 @@ internal sealed class SentinelProfile
                 TellsAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
                 Credentials = Options.SentinelPassword.Length > 0
                     ? new SentinelCredentials(Options.SentinelUser, Options.SentinelPassword)
-                    : new SentinelCredentials("", Settings.Password),
+                    : new SentinelCredentials("", Settings.Password.Current),
             };
         }
     }

@@ -42,7 +42,7 @@ public sealed class ClusterMembershipTests : IDisposable
         NodeSettings settings = Load(out string problem)!;
         Assert.Equal("", problem);
         Assert.Equal(RoleSet.Data | RoleSet.Sentinel, settings.Roles);
-        Assert.Equal(("10.0.0.1-7000", 27000, 17000, "0123456789abcdef"), (settings.Name, settings.Sentinel.Port, settings.Cluster.Port, settings.Cluster.Secret));
+        Assert.Equal(("10.0.0.1-7000", 27000, 17000, "0123456789abcdef"), (settings.Name, settings.Sentinel.Port, settings.Cluster.Port, settings.Cluster.Secret.Current));
         Assert.Equal(["10.0.0.1-7000", "10.0.0.2-7000", "10.0.0.3-7000"], settings.Sentinel.Voters);
         Assert.Equal("10.0.0.2:17000", settings.Cluster.Seeds[1].ToString());
         Assert.Equal(new FoundShards(2, TimeSpan.Zero), settings.FoundShards);

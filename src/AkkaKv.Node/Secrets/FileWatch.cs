@@ -1,0 +1,62 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Secrets;
+
+/// <summary>One group of files of a <see cref="FileWatcher"/>. Its contents count only when two reads in a row agree, so a change that is under way is not applied.</summary>
+public sealed class FileWatch : IDisposable
+{
+    /// <summary>Refused contents are offered again, because the reason may pass, as with a certificate that is not valid yet.</summary>
+    private const int PollsPerRetry = 5;
+
+    private readonly string _what;
+    private readonly Func<FileContents> _read;
+    private readonly Func<FileContents, string?> _apply;
+    private readonly ILog _log;
+    private FileContents? _lastRead;
+    private long _equalReads;
+    private volatile string? _problem;
+    private volatile bool _isDisposed;
+
+    internal FileWatch(string what, Func<FileContents> read, Func<FileContents, string?> apply, ILog log) => (_what, _read, _apply, _log) = (what, read, apply, log);
+
+    /// <summary>Why the files are not in force as they are now; null if they are.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>Whether there is a <see cref="Problem"/>.</summary>
+    public bool HasFailed => _problem is not null;
+
+    internal bool IsDisposed => _isDisposed;
+
+    internal bool AwaitsSecondRead => _equalReads == 1;
+
+    /// <summary>Ends the watch after the poll that may be running.</summary>
+    public void Dispose() => _isDisposed = true;
+
+    internal void Poll()
+    {
+        try
+        {
+            var contents = _read();
+            _equalReads = contents.IsSameAs(_lastRead) ? _equalReads + 1 : 1;
+            _lastRead = contents;
+            if (_equalReads == 2 || (HasFailed && _equalReads % PollsPerRetry == 0))
+                Report(_apply(contents));
+        }
+        catch (Exception e)
+        {
+            // No content of a file is a reason to end a process that serves.
+            Report(e.Message);
+        }
+    }
+
+    private void Report(string? problem)
+    {
+        if (problem == _problem)
+            return;
+        _problem = problem;
+        if (problem is null)
+            _log.Info("Reloading {0} works again", _what);
+        else
+            _log.Warning("Cannot reload {0}: {1}. The last good value stays in use; correct the file before this process restarts", _what, problem.TrimEnd('.'));
+    }
+}

@@ -1,0 +1,65 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Secrets;
+
+/// <summary>Polls the secret and certificate files of one node. Safe from any thread.</summary>
+/// <remarks>
+/// It compares contents: Kubernetes swaps a symbolic link above the files, which neither their times nor inotify show reliably.
+/// A read may block on a network file system, so it has a thread of its own, which starts with the first watch.
+/// </remarks>
+public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
+{
+    private const int PeriodMs = 1000;
+    private const int SecondReadAfterMs = 500;
+
+    private readonly Lock _lock = new();
+    private readonly List<FileWatch> _watches = [];
+    private IWorker? _worker;
+    private bool _isDisposed;
+
+    /// <summary>Watches a group of files that belong together.</summary>
+    /// <param name="what">Names the group in the log.</param>
+    /// <param name="paths">Lists the files, at every poll.</param>
+    /// <param name="apply">
+    /// Puts contents in force on the watcher's thread, and returns null or the reason why it cannot. It also gets the first contents, which may have changed since the caller read them.
+    /// </param>
+    /// <param name="log">For failures.</param>
+    public FileWatch Watch(string what, Func<IEnumerable<string>> paths, Func<FileContents, string?> apply, ILog log)
+    {
+        var watch = new FileWatch(what, () => FileContents.Read(disk, paths()), apply, log);
+        lock (_lock)
+        {
+            _watches.Add(watch);
+            if (_worker is null)
+                (_worker = workers.StartWorker("file watcher", Poll)).Wake();
+        }
+
+        return watch;
+    }
+
+    /// <summary>Ends all watches and the thread.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _worker?.Wake();
+        }
+    }
+
+    private NextStep Poll()
+    {
+        FileWatch[] watches;
+        lock (_lock)
+        {
+            if (_isDisposed)
+                return NextStep.Never;
+            _watches.RemoveAll(watch => watch.IsDisposed);
+            watches = [.. _watches];
+        }
+
+        foreach (var watch in watches)
+            watch.Poll();
+        return new NextStep(watches.Any(watch => watch.AwaitsSecondRead) ? SecondReadAfterMs : PeriodMs);
+    }
+}

@@ -1,0 +1,72 @@
+namespace AkkaKv.Platform;
+
+/// <summary>One read of a group of small files: the bytes of each, or why it could not be read.</summary>
+public sealed class FileContents
+{
+    private const int MegabytesMax = 4;
+    private const string Missing = "it does not exist";
+
+    private readonly Dictionary<string, (byte[] Bytes, string? Problem)> _files = new(StringComparer.Ordinal);
+
+    private FileContents()
+    {
+    }
+
+    /// <summary>Reads the files in the given order. A file that cannot be read fails only when its content is asked for.</summary>
+    public static FileContents Read(IDisk disk, IEnumerable<string> paths)
+    {
+        var contents = new FileContents();
+        foreach (var path in paths.Distinct())
+            contents._files[path] = ReadFile(disk, path);
+        return contents;
+    }
+
+    /// <summary>Whether one of the files was there, readable or not.</summary>
+    public bool Exists(string path) => _files[path].Problem != Missing;
+
+    /// <summary>The bytes of one of the files.</summary>
+    /// <exception cref="IOException">It could not be read.</exception>
+    public byte[] GetBytes(string path) => _files[path].Problem is { } problem ? throw new IOException($"{path} cannot be read: {problem}") : _files[path].Bytes;
+
+    /// <summary>The text of one of the files: UTF-8, unless a byte order mark says otherwise.</summary>
+    /// <exception cref="IOException">It could not be read.</exception>
+    public string GetText(string path)
+    {
+        using var reader = new StreamReader(new MemoryStream(GetBytes(path)));
+        return reader.ReadToEnd();
+    }
+
+    /// <summary>Whether another read found the same files with the same bytes.</summary>
+    public bool IsSameAs(FileContents? other) => other?._files.Count == _files.Count && _files.All(file =>
+        other._files.TryGetValue(file.Key, out var theirs) && theirs.Problem == file.Value.Problem && theirs.Bytes.AsSpan().SequenceEqual(file.Value.Bytes));
+
+    private static (byte[] Bytes, string? Problem) ReadFile(IDisk disk, string path)
+    {
+        // An optional file is missing at every poll, which must not cost an exception.
+        if (!disk.FileExists(path))
+            return ([], disk.DirectoryExists(path) ? "it is a directory" : Missing);
+        try
+        {
+            using var file = disk.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var bytes = new MemoryStream();
+            Span<byte> chunk = stackalloc byte[4096];
+            while (file.Read(chunk, bytes.Length) is > 0 and var count)
+            {
+                if (bytes.Length + count > MegabytesMax << 20)
+                    return ([], $"it is larger than {MegabytesMax} MB");
+                bytes.Write(chunk[..count]);
+            }
+
+            return (bytes.ToArray(), null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return ([], e switch
+            {
+                FileNotFoundException or DirectoryNotFoundException => Missing,
+                UnauthorizedAccessException => "access is denied",
+                _ => e.Message,
+            });
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Settings;
+
+/// <summary>The file that a secret setting comes from, with <c>FILE.previous</c> beside it.</summary>
+/// <param name="Setting">The path of the secret's setting, without <c>-file</c>.</param>
+/// <param name="Path">The file.</param>
+public sealed record SecretFile(string Setting, string Path)
+{
+    /// <summary>The value in force.</summary>
+    public RotatingSecret Secret { get; } = new(SecretPair.None);
+
+    /// <summary>A rotation writes the previous file first, so this order never finds a new secret without the old one.</summary>
+    public IReadOnlyList<string> Paths => [Path, PreviousPath];
+
+    /// <summary>Whether it decrypts a private key. It may then be empty, and changes together with that key.</summary>
+    public bool IsKeyPassword => Setting.StartsWith("akkakv.tls.", StringComparison.Ordinal);
+
+    /// <summary>Whether it is a pipe, such as a shell's <c>&lt;(command)</c>. A second read of one finds nothing, or blocks.</summary>
+    public bool IsPipe { get; private set; }
+
+    /// <summary>The shortest secret that is accepted, in characters.</summary>
+    internal int LengthMin { get; init; }
+
+    /// <summary>The previous secret while no file has one.</summary>
+    internal string DeclaredPrevious { get; init; } = "";
+
+    private string PreviousPath => Path + ".previous";
+
+    /// <summary>Takes the secret from a read of <see cref="Paths"/>. Returns why it cannot be used, or null.</summary>
+    public string? TryRead(FileContents contents, out SecretPair secret)
+    {
+        secret = SecretPair.None;
+        try
+        {
+            var current = Decode(contents, Path);
+            if (current.Length == 0 && !IsKeyPassword)
+                return $"{Path} is empty";
+            var previous = contents.Exists(PreviousPath) ? Decode(contents, PreviousPath) : "";
+            secret = new SecretPair(current, previous.Length > 0 ? previous : DeclaredPrevious);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or FormatException)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Reads the secret for the first time. Returns why it cannot be used, or null.</summary>
+    internal string? Load(IDisk disk)
+    {
+        if (TryRead(FileContents.Read(disk, Paths), out var secret) is { } problem)
+            return problem;
+        Secret.Change(secret);
+        try
+        {
+            var target = disk.ResolveLinks(Path);
+            IsPipe = target.Contains("/pipe:[", StringComparison.Ordinal) || (secret.IsSet && disk.GetStatus(target) is { Length: 0 });
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
+
+    private string Decode(FileContents contents, string path)
+    {
+        var text = contents.GetText(path).TrimEnd('\r', '\n');
+        if (string.IsNullOrWhiteSpace(text))
+            return "";
+
+        // Bytes that are not UTF-8 all decode to the same character, so different secrets would become equal.
+        if (text.AsSpan().ContainsAny('\0', '\uFFFD'))
+            throw new FormatException($"{path} is not UTF-8 text");
+        return text.Length >= LengthMin ? text : throw new FormatException($"{path} has fewer than {LengthMin} characters");
+    }
+}

@@ -1,0 +1,49 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Settings;
+
+/// <summary>Reads secret settings, each from <c>PATH</c> or from the file in <c>PATH-file</c>. All readers of one path share one <see cref="RotatingSecret"/>.</summary>
+internal sealed class SecretReader(SettingsReader reader)
+{
+    private readonly Dictionary<string, RotatingSecret> _secrets = new(StringComparer.Ordinal);
+    private readonly List<SecretFile> _files = [];
+
+    /// <summary>The files that were read so far.</summary>
+    public IReadOnlyList<SecretFile> Files => _files;
+
+    /// <summary>A secret of reference.conf.</summary>
+    /// <param name="path">Its setting.</param>
+    /// <param name="previous">The previous secret, unless a file has one.</param>
+    /// <param name="fileLengthMin">The shortest secret that a file may hold.</param>
+    public RotatingSecret Read(string path, string previous = "", int fileLengthMin = 0)
+    {
+        if (_secrets.TryGetValue(path, out var known))
+            return known;
+        var given = new SecretPair(reader.Text(path), previous);
+        return _secrets[path] = Choose(path, given, reader.Text(SecretSettings.FileSettingOf(path)), fileLengthMin);
+    }
+
+    /// <summary>A secret that a section of the user's may give; null if it does not.</summary>
+    public RotatingSecret? ReadOptional(string path)
+    {
+        var (given, file) = (reader.OptionalText(path), reader.OptionalText(SecretSettings.FileSettingOf(path)) ?? "");
+        return given is null && file.Length == 0 ? null : Choose(path, new SecretPair(given ?? ""), file);
+    }
+
+    /// <summary>A secret that can only come from a file; null if none is named.</summary>
+    public RotatingSecret? ReadOptionalFile(string path) =>
+        reader.OptionalText(SecretSettings.FileSettingOf(path)) is { Length: > 0 } file ? Choose(path, SecretPair.None, file) : null;
+
+    private RotatingSecret Choose(string path, SecretPair given, string fileName, int fileLengthMin = 0)
+    {
+        if (fileName.Length == 0)
+            return new RotatingSecret(given);
+        if (given.IsSet)
+            reader.Report(SecretSettings.FileSettingOf(path), $"expected nothing, because {path} is given");
+        var file = new SecretFile(path, fileName) { DeclaredPrevious = given.Previous, LengthMin = fileLengthMin };
+        if (file.Load(reader.Disk) is { } problem)
+            reader.Report(SecretSettings.FileSettingOf(path), $"expected a file with the secret, but {problem}");
+        _files.Add(file);
+        return file.Secret;
+    }
+}
