@@ -1,0 +1,181 @@
+# docs/kubernetes.md is the manual of this chart.
+
+# cluster: data nodes with a quorum, sentinels and routers. single: one pod without failover, for development. Fixed at the installation.
+mode: cluster
+
+# No image is published. Build it with: docker build -f docker/Dockerfile -t localhost/akkakv:0.1.0 .
+image:
+  repository: localhost/akkakv
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+# The prefix of all names. Empty: RELEASE-akkakv. Nodes know each other by DNS names, so both values are fixed at the installation.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+redisVersion: "8.8"
+# More settings for all roles, as HOCON; see hocon/reference.conf. Each role has such a value, too. A change restarts the pods that it concerns.
+config: ""
+
+auth:
+  # The default user's password. Empty: the present one, or a generated one. After a change the old one works until you retire it.
+  password: ""
+  # Or a Secret with the key "password".
+  existingSecret: ""
+  # A Secret with the keys "password" and "cluster-secret", for the pods' logins at each other. Empty: generated.
+  existingInternalSecret: ""
+  # More users, each with ACL rules and a Secret with the key "password":
+  #   shop: {rules: "~shop:* +@all -@dangerous", existingSecret: shop-redis}
+  users: {}
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt. It turns TLS on for all ports but HTTP.
+  existingSecret: ""
+  # Whether clients must show a certificate.
+  authClients: false
+
+data:
+  # Empty: as many as there are now, so that `kubectl scale` lasts; at first nodesPerShard. Nodes that fill no shard are spares.
+  replicas:
+  # 3 or 5. Fixed at the installation.
+  nodesPerShard: 3
+  # A share of the memory limit, or a size. The rest is for the runtime and the buffers of slot moves.
+  maxMemory: 60%
+  evictionPolicy: noeviction
+  # With "always", a shard comes back by itself after a loss of power at most of its nodes.
+  appendfsync: everysec
+  # How long a stopping node may take to give its slots away, and then to save. The grace period is their sum.
+  leaveTimeoutSeconds: 300
+  saveTimeoutSeconds: 60
+  persistence:
+    # Only the single pod can do without.
+    enabled: true
+    size: 8Gi
+    # Empty: the default class.
+    storageClass: ""
+  resources:
+    requests: {cpu: 100m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  config: ""
+  # Overrides of the top-level "pod".
+  pod: {}
+
+sentinel:
+  # 3 or 5. Fixed at the installation.
+  replicas: 3
+  # Silence after which a master is replaced. Keep it below 5s, which is how long routers let requests wait.
+  downAfter: 2s
+  persistence:
+    size: 1Gi
+    storageClass: ""
+  resources:
+    requests: {cpu: 50m, memory: 192Mi}
+    limits: {memory: 384Mi}
+  config: ""
+  pod: {}
+
+router:
+  replicas: 2
+  # Requests and replies that a router may hold. Keep it at about a quarter of the memory limit.
+  maxBytes: 256mb
+  # How long a stopping router goes on accepting clients, while it is taken out of the Service.
+  preStopSeconds: 5
+  drainTimeoutSeconds: 8
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  config: ""
+  pod: {}
+
+# The address for clients.
+service:
+  type: ClusterIP
+  port: 6379
+  clusterIP: ""
+  annotations: {}
+
+# From Kubernetes 1.35 on, pods learn their zone by themselves. Before that, a pod's zone is its node's name, unless one of these is set.
+zones:
+  # Helm reads the nodes' labels at each installation and upgrade. You need the right to list nodes.
+  lookup: false
+  # Zones by node name.
+  nodes: {}
+
+# How each role's pods are kept apart. preferred: where possible. required: a pod stays pending otherwise.
+spread:
+  zones: preferred
+  hosts: preferred
+
+disruptionBudgets:
+  enabled: true
+
+backup:
+  # none, scheduled (a CronJob) or continuous (a follower that archives every write).
+  mode: none
+  # s3://bucket/prefix, or a directory in the volume of existingClaim.
+  archive: ""
+  existingClaim: ""
+  s3:
+    endpoint: ""
+    region: ""
+    # A Secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY. For a role, set pod.serviceAccountName instead.
+    existingSecret: ""
+  # In UTC.
+  schedule: "0 3 * * *"
+  # A scheduled backup that takes longer fails, so that the next one can start.
+  timeoutSeconds: 21600
+  retention: 7d
+  maxPause: 10ms
+  resources:
+    requests: {cpu: 50m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  pod: {}
+
+# Fills a new release before it serves clients. It has no effect on volumes that have served.
+restore:
+  # s3://bucket/prefix, or a path in the volume of existingClaim: an archive, an RDB file or a directory of them. Empty: no restore.
+  archive: ""
+  # A time such as "2026-03-01T14:05:09Z". Empty: the newest.
+  at: ""
+  existingClaim: ""
+  s3:
+    endpoint: ""
+    region: ""
+    existingSecret: ""
+  resources:
+    requests: {cpu: 50m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  pod: {}
+
+# For the Prometheus operator.
+metrics:
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+  # The rules of files/alerts.yaml. They need the ServiceMonitor.
+  alerts:
+    enabled: false
+  # The labels by which your Prometheus selects both.
+  labels: {}
+
+# For all pods. A key in a role's "pod" replaces the same key here.
+pod:
+  labels: {}
+  annotations: {}
+  env: []
+  nodeSelector: {}
+  tolerations: []
+  # Its podAntiAffinity replaces that of spread.hosts.
+  affinity: {}
+  priorityClassName: ""
+  serviceAccountName: ""
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 1654
+    runAsGroup: 1654
+    fsGroup: 1654
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
