@@ -25,7 +25,7 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
             Content-Length: {Body.Length}
             Cache-Control: no-store
             X-Content-Type-Options: nosniff
-            Content-Security-Policy: default-src 'none'; connect-src 'self'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'
+            Content-Security-Policy: default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self'; img-src data:; frame-ancestors 'none'
             Connection: {(keepsAlive ? "keep-alive" : "close")}
 
 

@@ -7,6 +7,7 @@ using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Http;
 using AkkaKv.Server.Metrics;
+using AkkaKv.Server.Page;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Operations;
@@ -14,8 +15,6 @@ namespace AkkaKv.Server.Operations;
 /// <summary>The port for operators of one node: health, metrics, and the page with what it shows.</summary>
 internal static class OperationsPort
 {
-    private const string PageResource = "AkkaKv.Server.topology.html";
-
     /// <summary>Opens the port of a node, which need not have started yet; null if its settings have none.</summary>
     /// <exception cref="NodeStartException">It cannot be opened.</exception>
     public static HttpPort? Open(NodeSettings settings, NodeQueries node)
@@ -37,8 +36,6 @@ internal static class OperationsPort
     {
         switch (path)
         {
-            case "/":
-                return new HttpResponse(200, "text/html; charset=utf-8", ReadPage());
             case "/topology":
                 Task<IReadOnlyList<string>> sentinels = node.AskSentinelsAsync();
                 return new HttpResponse(
@@ -52,15 +49,7 @@ internal static class OperationsPort
                 string? problem = NodeHealth.Problem(await node.InspectAsync().ConfigureAwait(false));
                 return problem is null ? HttpResponse.Text(200, "ready") : HttpResponse.Text(503, $"not ready: {settings.Name} {problem}");
             default:
-                return HttpResponse.Text(404, "there are /, /topology, /metrics, /health/live and /health/ready");
+                return PageFiles.Find(path) ?? HttpResponse.Text(404, "there are /, /topology, /metrics, /health/live and /health/ready");
         }
-    }
-
-    private static byte[] ReadPage()
-    {
-        using Stream page = typeof(OperationsPort).Assembly.GetManifestResourceStream(PageResource)!;
-        byte[] bytes = new byte[page.Length];
-        page.ReadExactly(bytes);
-        return bytes;
     }
 }

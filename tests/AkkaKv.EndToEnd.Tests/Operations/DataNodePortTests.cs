@@ -82,7 +82,9 @@ public sealed class DataNodePortTests : IDisposable
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync(port, "/nosuch")).Status);
         (HttpStatusCode status, string page) = await GetAsync(port, "/");
         Assert.Equal(HttpStatusCode.OK, status);
-        Assert.DoesNotContain("src=", page);
+        Assert.DoesNotContain("//", page);
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync(port, "/page/main.js")).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await GetAsync(port, "/page/nosuch.js")).Status);
         using HttpResponseMessage posted = await _http.PostAsync($"http://127.0.0.1:{port}/", new StringContent("text"));
         Assert.Equal(HttpStatusCode.BadRequest, posted.StatusCode);
         using HttpResponseMessage deleted = await _http.DeleteAsync($"http://127.0.0.1:{port}/");

@@ -1,0 +1,26 @@
+using AkkaKv.Server.Http;
+
+namespace AkkaKv.Server.Page;
+
+/// <summary>Serves the status page: the files of this folder, embedded under their paths at the HTTP port.</summary>
+internal static class PageFiles
+{
+    /// <summary>Null if the page has no such file.</summary>
+    public static HttpResponse? Find(string path) => Path.GetExtension(path) switch
+    {
+        _ when path == "/" => Read("/page/index.html", "text/html"),
+        ".css" => Read(path, "text/css"),
+        ".js" => Read(path, "text/javascript"),
+        _ => null,
+    };
+
+    private static HttpResponse? Read(string resource, string mediaType)
+    {
+        using Stream? file = typeof(PageFiles).Assembly.GetManifestResourceStream(resource);
+        if (file is null)
+            return null;
+        byte[] bytes = new byte[file.Length];
+        file.ReadExactly(bytes);
+        return new HttpResponse(200, $"{mediaType}; charset=utf-8", bytes);
+    }
+}

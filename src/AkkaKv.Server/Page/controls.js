@@ -1,0 +1,41 @@
+// What the user can do. Handlers sit on the document and only change the view, because elements come and go.
+
+const copiedNoticeMs = 2000;
+
+export const shardInUrl = () => new URLSearchParams(location.hash.slice(1)).get('shard');
+
+export function attachControls(view, render) {
+  function change(choices) {
+    Object.assign(view, choices);
+    if (choices.shard) history.replaceState(null, '', `#${new URLSearchParams({ shard: choices.shard })}`);
+    render();
+  }
+
+  addEventListener('hashchange', () => change({ shard: shardInUrl() }));
+  document.addEventListener('change', ({ target }) => change({ [target.name]: target.value }));
+  document.addEventListener('click', async ({ target }) => {
+    const control = target.closest('[data-shard], [data-fold], [data-copy]');
+    const { shard, fold, copy } = control?.dataset ?? {};
+    if (shard) {
+      change({ shard });
+      document.getElementById('details')?.scrollIntoView({ block: 'nearest' });
+    } else if (fold) {
+      if (!view.unfolded.delete(fold)) view.unfolded.add(fold);
+      render();
+    } else if (copy && await copyText(control.previousElementSibling)) {
+      change({ copied: copy });
+      setTimeout(() => change({ copied: null }), copiedNoticeMs);
+    }
+  });
+}
+
+async function copyText(element) {
+  try {
+    await navigator.clipboard.writeText(element.textContent);
+    return true;
+  } catch {
+    // Browsers offer the clipboard only to HTTPS and localhost.
+    getSelection().selectAllChildren(element);
+    return document.execCommand('copy');
+  }
+}

@@ -1,0 +1,49 @@
+// Small graphs of the cluster's totals. The server keeps no history, so they begin when the page is opened.
+import { make } from './dom.js';
+import { duration } from './format.js';
+import { measures, memory, quiet } from './widgets.js';
+
+const spanMinMs = 30_000;
+const spanMaxMs = 300_000;
+const gapMinMs = 8000;
+
+let samples = [];
+
+/** Adds the totals of an answer. Without totals it leaves a gap. */
+export function recordSample(totals) {
+  const at = Date.now();
+  samples = [...samples.filter(sample => sample.at >= at - spanMaxMs), { at, ...totals }];
+}
+
+export const graphs = ({ totals }) => make('div', { id: 'graphs' },
+  graph('requests_per_second', totals), graph('latency_us', totals), graph('memory_bytes', totals), graph('keys', totals));
+
+function graph(field, totals) {
+  const { name, format } = measures[field];
+  const runs = unbrokenRuns(field);
+  const peak = Math.max(...runs.flat().map(sample => sample[field]));
+  const now = samples.at(-1).at;
+  const spanMs = Math.max(spanMinMs, now - samples[0].at);
+  const x = sample => (100 - 100 * (now - sample.at) / spanMs).toFixed(2);
+  const y = sample => (100 - 90 * sample[field] / (peak || 1)).toFixed(2);
+  // "h0" makes a dot of a single sample.
+  const line = run => `M${run.map(sample => `${x(sample)} ${y(sample)}`).join('L')}h0`;
+  return make('section', { class: 'card graph', 'aria-label': name },
+    make('h2', {}, name),
+    make('p', { class: 'value' }, field === 'memory_bytes' ? memory(totals) : format(totals[field])),
+    make('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', 'aria-hidden': 'true' },
+      make('path', { class: 'area', d: runs.map(run => `${line(run)}V100H${x(run[0])}z`).join('') }),
+      make('path', { class: 'line', d: runs.map(line).join('') })),
+    make('p', { class: 'axis' }, quiet(`last ${duration(spanMs / 1000)}`), quiet(`peak ${format(peak)}`)));
+}
+
+function unbrokenRuns(field) {
+  const runs = [];
+  samples.forEach((sample, index) => {
+    if (!Number.isFinite(sample[field])) return;
+    const previous = samples[index - 1];
+    if (Number.isFinite(previous?.[field]) && sample.at - previous.at < gapMinMs) runs.at(-1).push(sample);
+    else runs.push([sample]);
+  });
+  return runs;
+}

@@ -1,0 +1,40 @@
+// What the cluster has beside its shards: zones, sentinels, spare nodes, and the node that serves the page.
+import { make } from './dom.js';
+import { count, duration, number, percent, some } from './format.js';
+import { address, card, figures, foldedList, healthOfState, mark, memory, quiet } from './widgets.js';
+
+export function members({ zones, sentinels, spares }, view) {
+  const list = (id, title, rows, aside) => rows.length > 0 && card(id, title, quiet(aside), foldedList(id, rows, 6, view));
+  const troubledFirst = [...zones].sort((a, b) => isTroubled(b) - isTroubled(a));
+  const answering = sentinels.filter(sentinel => sentinel.state === 'ok').length;
+  return make('div', { id: 'members' },
+    list('zones', 'Zones', troubledFirst.map(zoneRow)),
+    list('sentinels', 'Sentinels', sentinels.map(sentinelRow), `${answering} of ${sentinels.length} answer`),
+    list('spares', 'Spare nodes', spares.map(spare => row(null, spare.address, [spare.zone]))));
+}
+
+const isTroubled = zone => zone.nodes_down > 0 || zone.stops_shards.length > 0;
+
+const row = (health, name, facts, remark) => make('li', { class: 'marked', 'data-key': name },
+  health && mark(health),
+  make('div', {}, address(name), make('p', { class: 'quiet' }, facts.filter(Boolean).join(' · ')), remark && make('p', {}, remark)));
+
+function zoneHealth(zone) {
+  if (zone.nodes_down > 0) return zone.nodes_down === zone.nodes ? 'down' : 'degraded';
+  return isTroubled(zone) ? 'warning' : 'healthy';
+}
+
+const zoneRow = zone => row(zoneHealth(zone), zone.name,
+  [count(zone.nodes, 'node') + (zone.nodes_down ? `, ${zone.nodes_down} down` : ''), count(zone.masters, 'master'), count(zone.sentinels, 'sentinel')],
+  zone.stops_shards.length > 0 && `Its loss would stop ${some(zone.stops_shards, 3)}.`);
+
+const sentinelRow = sentinel => row(healthOfState[sentinel.state], sentinel.address, [sentinel.state, sentinel.name, sentinel.zone]);
+
+export const thisNode = ({ node, process }) => process && card('process', 'This node', quiet(node), figures([
+  ['Keys', number(process.keys)],
+  ['Memory', memory(process)],
+  ['Requests/s', number(process.requests_per_second)],
+  ['Clients', number(process.clients)],
+  ['Hit rate', percent(process.hits / (process.hits + process.misses))],
+  ['Uptime', duration(process.uptime_seconds)],
+]));

@@ -1,0 +1,47 @@
+// The top of the page: how the cluster is, what is wrong, and what to do about it.
+import { make } from './dom.js';
+import { clock } from './format.js';
+import { foldedList, mark, quiet, shapes } from './widgets.js';
+
+const titles = { healthy: 'Healthy', degraded: 'Degraded', down: 'Down' };
+const severities = ['down', 'degraded', 'warning'];
+
+export const isVerdict = health => health in titles;
+
+export const masthead = status => make('header', { id: 'masthead' },
+  make('b', {}, 'AkkaKv'), quiet(status?.version),
+  make('nav', {}, status && quiet(`Seen by ${status.node}`), make('a', { href: 'status' }, 'JSON'), make('a', { href: 'metrics' }, 'Metrics')));
+
+export function verdict(status, view) {
+  const [health, title, summary] = view.silence
+    ? ['unknown', 'No answer', `${view.silence} ${status ? `What follows is from ${clock(view.answeredAt)}. ` : ''}Another node may know more.`]
+    : [status.health, titles[status.health], status.summary];
+  const problems = [...status?.problems ?? []].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  return make('section', { id: 'verdict', class: `card ${health}`, 'data-health': health },
+    make('div', { class: 'banner', role: 'status' }, mark(health), make('div', {}, make('h1', {}, title), make('p', {}, summary))),
+    problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, view)), 4, view)));
+}
+
+function problem({ kind, severity, shards, text, advice, command }, view) {
+  return make('li', { class: 'problem', 'data-key': `${kind} ${shards} ${command}` },
+    mark(severity),
+    make('div', {},
+      make('p', {}, make('b', {}, text), ' ', shards.length === 1 && make('button', { class: 'link', 'data-shard': shards[0] }, `Show ${shards[0]}`)),
+      make('p', { class: 'quiet' }, advice),
+      command && make('div', { class: 'command' },
+        make('code', {}, command),
+        make('button', { 'data-copy': command, 'aria-live': 'polite' }, view.copied === command ? 'Copied' : 'Copy'))));
+}
+
+/** Repeats the verdict in the browser's tab. */
+export function showInTab(status) {
+  const section = document.getElementById('verdict');
+  const [outline, sign] = shapes[section.dataset.health];
+  const colour = getComputedStyle(section).getPropertyValue('--tone');
+  const picture = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path d="${outline}" fill="${colour}"/>`
+    + `<path d="${sign}" fill="none" stroke="white" stroke-width="1.6" stroke-linecap="round"/></svg>`;
+  const icon = document.querySelector('link[rel=icon]');
+  const href = `data:image/svg+xml,${encodeURIComponent(picture)}`;
+  if (icon.href !== href) icon.href = href;
+  document.title = [section.querySelector('h1').textContent, status?.node, 'AkkaKv'].filter(Boolean).join(' · ');
+}
