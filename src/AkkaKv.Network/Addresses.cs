@@ -14,7 +14,7 @@ public static class Addresses
     /// <param name="b">The other one.</param>
     /// <param name="patience">For how long a name is asked for again that cannot be resolved, because name servers fail for moments, most of all while containers start. Then the answer is no.</param>
     public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
-        AreSameHost(a, b, patience, name => Dns.GetHostAddressesAsync(name));
+        AreSameHost(a, b, patience, NameServer.AskAsync);
 
     /// <inheritdoc cref="AreSameHost(string, string, TimeSpan)"/>
     internal static async Task<bool> AreSameHost(string a, string b, TimeSpan patience, Func<string, Task<IPAddress[]>> resolve)

@@ -45,14 +45,14 @@ public static class Connector
     /// <summary>Without TLS. A caller's own bound holds for the look-up and all addresses together, and in the place of <see cref="Timeout"/>.</summary>
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null)
     {
-        var addresses = await HostLookups.Shared.FindAsync(host, deadline).ConfigureAwait(false);
+        var addresses = await KnownAddresses.Shared.FindAsync(host, deadline).ConfigureAwait(false);
         try
         {
             return await ConnectToAnyAsync(addresses, port, deadline, source).ConfigureAwait(false);
         }
         catch (SocketException e)
         {
-            HostLookups.Shared.Forget(host);
+            KnownAddresses.Shared.OnConnectFailed(host, e.SocketErrorCode);
             var tried = IPAddress.TryParse(host, out _) ? "" : $" ({string.Join(", ", addresses.Select(address => address.ToString()))})";
             throw new ConnectException(e.SocketErrorCode, $"{Reason(e)}: {Shown(host, port)}{tried}");
         }

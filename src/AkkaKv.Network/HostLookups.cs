@@ -22,9 +22,6 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Lookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Those of this process.</summary>
-    public static HostLookups Shared { get; } = new(static host => Dns.GetHostAddressesAsync(host), TimeProvider.System);
-
     /// <summary>All addresses of a host, in the order in which they are to be tried; of an address that one.</summary>
     /// <exception cref="ConnectException">There are none, or nobody says so in time.</exception>
     public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)

@@ -49,6 +49,11 @@ public interface INetwork
     /// </summary>
     bool TryAtEndOfRound(Action action);
 
+    /// <summary>Looks hosts up in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. A network without one does nothing.</summary>
+    void PrefetchAddresses(IReadOnlyList<string> hosts)
+    {
+    }
+
     /// <summary>Whether a name has an address. Blocks until the name server answers.</summary>
     bool CanResolve(string host);
 }

@@ -34,6 +34,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly NodeAnnouncer _announcer;
     private readonly SettingsExchange? _settings;
     private readonly TopologyNews _topology;
+    private readonly AddressPrefetch _addresses;
     private readonly PublishRelay _published;
     private IDisposable? _subscription;
 
@@ -56,6 +57,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
         _settings = local.Keyspace is null ? null : new SettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
         _topology = new TopologyNews(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailovers(CountSentinels, machine.Clock));
+        _addresses = new AddressPrefetch(self, local, _members, rejoin, machine);
 
         // Every actor answers Identify, also those of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
@@ -125,6 +127,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private void Repeat()
     {
         _published.Tick();
+        _addresses.Tick();
         _announcer.Repeat(_links.Self);
     }
 
