@@ -94,10 +94,11 @@ internal static partial class ConfigurationLoader
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
             Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.MarkOf(entry.Value.Text));
+            string declaredUsers = settings.Gateway.UserLines;
             (IReadOnlySet<string> rewritten, overruled) = RewrittenLayer.Lay(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
                 settings = AtItsCluster(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
-            settings = settings with { Declared = declared, Rewritten = rewritten };
+            settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
             if (settings.FoundShards is not null && problems.Count == 0)
                 settings = InItsPlace(disk, settings, problems);
             else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
@@ -13,6 +14,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     private const string ValkeyVersion = "9.0.0";
 
     private readonly Queue<string> _awaited = new();
+    private int _loginsNotRefused;
 
     public static ReadOnlyMemory<byte> Ping { get; } = StreamCommands.Ping.ToArray();
 
@@ -28,13 +30,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     {
         var output = new ArrayBufferWriter<byte>();
         _awaited.Clear();
-        if (settings.Password.Length > 0)
-        {
-            if (settings.User.Length > 0)
-                Add(output, "AUTH", settings.User, settings.Password);
-            else
-                Add(output, "AUTH", settings.Password);
-        }
+        var logins = new Credentials(settings.User, new SecretPair(settings.Password, settings.PreviousPassword)).ToCommands();
+        _loginsNotRefused = logins.Length;
+        foreach (var login in logins)
+            Add(output, login);
 
         Add(output, "REPLCONF", "listening-port", $"{settings.ListeningPort}");
         if (settings.AnnouncedAddress.Length > 0)
@@ -57,7 +56,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     {
         var request = _awaited.Dequeue();
         MasterEpoch = Math.Max(MasterEpoch, ReplicaHandshake.ReadEpoch(line));
-        return request == "AUTH" && line.StartsWith('-') ? $"Unable to AUTH to MASTER: {line}" : null;
+        return request == "AUTH" && line.StartsWith('-') && --_loginsNotRefused == 0 ? $"Unable to AUTH to MASTER: {line}" : null;
     }
 
     /// <summary>The request to continue after <paramref name="offset"/>, or for everything if nothing is known; to take over, too, with a failover.</summary>

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Replication;
 
 /// <summary>How a replica reaches its master. Times in milliseconds.</summary>
@@ -37,6 +39,12 @@ public sealed record UpstreamSettings(
 
     /// <summary>What this node says about its cluster, so that a master of another one refuses it; empty: nothing.</summary>
     public string ClusterId { get; init; } = "";
+
+    /// <summary>The password for a master that refuses <see cref="Password"/>; empty for none.</summary>
+    public string PreviousPassword { get; init; } = "";
+
+    /// <summary>The same with another login.</summary>
+    public UpstreamSettings With(Credentials login) => this with { User = login.User, Password = login.Passwords.Current, PreviousPassword = login.Passwords.Previous };
 
     /// <summary>Everything but the password.</summary>
     public override string ToString() => $"{Host}:{Port}";

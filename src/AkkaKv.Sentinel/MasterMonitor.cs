@@ -252,6 +252,9 @@ public sealed class MasterMonitor
                 State.Event(EventLevel.Warning, "+set", $"{State.Master.Details} {changed.Option} {changed.Value}");
                 State.Persist();
                 break;
+            case ConfiguredLogin login:
+                State.Settings = login.ApplyTo(State.Settings);
+                break;
             case TimingsChanged changed:
                 State.Timings = changed.Timings;
                 break;

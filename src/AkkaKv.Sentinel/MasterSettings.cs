@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
@@ -34,6 +35,18 @@ public sealed record MasterSettings
 
     /// <summary>Password for AUTH on the instances; null when they need none.</summary>
     public string? AuthPassword { get; init; }
+
+    /// <summary>Password for instances that refuse <see cref="AuthPassword"/>; empty for none. It is never written down.</summary>
+    public string FallbackPassword { get; init; } = "";
+
+    /// <summary>Whether <see cref="AuthPassword"/> comes from a file, and so is not written down.</summary>
+    public bool IsPasswordFromFile { get; init; }
+
+    /// <summary>Stands for the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredLogin"/>.</summary>
+    public string? ConfiguredPasswordMark { get; init; }
+
+    /// <summary>The login at the instances.</summary>
+    public Credentials Credentials => new(AuthUser ?? "", new SecretPair(AuthPassword ?? "", FallbackPassword));
 
     /// <summary>Script told of warning events; null for none.</summary>
     public string? NotificationScript { get; init; }

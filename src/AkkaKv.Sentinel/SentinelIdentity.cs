@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -10,7 +11,7 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     public bool TellsAddresses { get; init; }
 
     /// <summary>How it logs in at Redis Sentinels that ask for it.</summary>
-    public SentinelCredentials Credentials { get; init; } = new("", "");
+    public Credentials Credentials { get; init; } = new("", SecretPair.None);
 
     /// <summary>The name under which a connection of its own shows in CLIENT LIST, as Redis's: the first eight digits of the id, then what it is for.</summary>
     public string ConnectionName(string purpose) => $"sentinel-{Id[..Math.Min(8, Id.Length)]}-{purpose}";
@@ -30,11 +31,4 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
         ["sentinel", _, var clusterId, "cmd"] => clusterId,
         _ => null,
     };
-}
-
-/// <summary>A user and a password; either may be empty. The password is not in its text.</summary>
-public sealed record SentinelCredentials(string User, string Password)
-{
-    /// <inheritdoc/>
-    public override string ToString() => User;
 }

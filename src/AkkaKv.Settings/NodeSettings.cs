@@ -102,8 +102,14 @@ public sealed record NodeSettings
     /// <summary>What the configuration itself declares, by path, as <see cref="RewrittenSettings.MarkOf"/>.</summary>
     public IReadOnlyDictionary<string, string> Declared { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The users that the configuration itself declares, without what CONFIG REWRITE has kept.</summary>
+    public string DeclaredUserLines { get; init; } = "";
+
     /// <summary>The paths at which an earlier CONFIG REWRITE stands over the configuration.</summary>
     public IReadOnlySet<string> Rewritten { get; init; } = new HashSet<string>();
+
+    /// <summary>Whether a secret of these settings comes from a file.</summary>
+    public bool IsFromFile(RotatingSecret secret) => SecretFiles.Any(file => file.Secret == secret);
 
     /// <summary>The file that the secret at a path comes from; null if it has none.</summary>
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);

@@ -34,6 +34,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
+    private readonly SentinelPasswordFiles _passwordFiles;
     private ForeignNodes _foreign = ForeignNodes.None;
 
     /// <summary>Creates a sentinel that opens its port and begins to watch when it is told to <see cref="Listen"/>.</summary>
@@ -60,6 +61,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var directory = new SentinelDirectory(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
         var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines, machine.Random) { RedisVersion = _profile.RedisVersion };
+        _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
+        _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReports(_masters, _peers, _shards, ownNode);
@@ -111,6 +114,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop()
     {
+        _passwordFiles.Dispose();
         _port.Close();
         _journal.Close();
     }

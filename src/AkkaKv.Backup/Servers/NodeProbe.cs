@@ -23,7 +23,7 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
     public async Task<NodeView> AskAsync(string masterName, CancellationToken stop)
     {
         BackupException? refusal = null;
-        foreach (var login in ListLogins().DistinctBy(login => (login.User, login.Password)))
+        foreach (var login in ListLogins().DistinctBy(login => (login.User, login.Password, login.ReadPasswords)))
         {
             try
             {
@@ -116,9 +116,9 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
         yield return access;
         if (!MayBeSentinel)
             yield break;
-        var password = access.SentinelPassword.Length > 0 ? access.SentinelPassword : access.Password;
-        yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password };
-        yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password };
+        var (password, read) = access.SentinelPassword.Length > 0 ? (access.SentinelPassword, access.ReadSentinelPasswords) : (access.Password, access.ReadPasswords);
+        yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password, ReadPasswords = read };
+        yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password, ReadPasswords = read };
         yield return new ServerAccess { Address = address, Tls = access.Tls };
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
@@ -12,6 +13,12 @@ internal sealed class ServerAccess
     public string User { get; init; } = "";
 
     public string Password { get; init; } = "";
+
+    /// <summary>Reads the file of <see cref="Password"/> again, for each login; null: there is none.</summary>
+    public Func<SecretPair>? ReadPasswords { get; init; }
+
+    /// <summary>The same for <see cref="SentinelPassword"/>.</summary>
+    public Func<SecretPair>? ReadSentinelPasswords { get; init; }
 
     /// <summary>Null: without TLS.</summary>
     public TlsContext? Tls { get; init; }

@@ -34,8 +34,7 @@ internal sealed class ServerConnection : IDisposable
         try
         {
             stop.ThrowIfCancellationRequested();
-            if (access.Password.Length > 0)
-                await connection.RequireAsync(access.User.Length > 0 ? ["AUTH", access.User, access.Password] : ["AUTH", access.Password], stop);
+            await connection.LogInAsync(new Credentials(access.User, access.ReadPasswords?.Invoke() ?? new(access.Password)), stop);
             return connection;
         }
         catch
@@ -105,6 +104,14 @@ internal sealed class ServerConnection : IDisposable
         $"{Address} has refused {command}: {error}");
 
     public void Dispose() => _socket.Close();
+
+    private async Task LogInAsync(Credentials credentials, CancellationToken stop)
+    {
+        var logins = credentials.ToCommands();
+        if (logins.Length == 0 || (logins is [var current, _] && !(await CallAsync(current, stop)).IsError))
+            return;
+        await RequireAsync(logins[^1], stop);
+    }
 
     private BackupException Broken(string problem)
     {

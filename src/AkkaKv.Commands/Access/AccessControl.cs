@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Table;
 using AkkaKv.Commands.Text;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
@@ -68,6 +69,9 @@ internal sealed class AccessControl
     /// <summary>What was refused.</summary>
     public AclLog Log { get; } = new();
 
+    /// <summary>The passwords that come from files.</summary>
+    public FilePasswords Files { get; } = new();
+
     /// <summary>All users by name.</summary>
     public IEnumerable<AclUser> Users => _users.Values;
 
@@ -93,6 +97,7 @@ internal sealed class AccessControl
     /// <summary>Gives the user of that name the rules of this one, or adds it.</summary>
     public void Put(AclUser user)
     {
+        Files.Impose(user);
         if (_users.TryGetValue(user.Name, out AclUser? known))
         {
             known.TakeRulesOf(user);
@@ -117,6 +122,20 @@ internal sealed class AccessControl
     {
         UserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
         _defaultChanged?.Invoke(Default);
+    }
+
+    /// <summary>From now on a user has the passwords of its file. Returns whether it has lost one.</summary>
+    public bool SetFromFile(string name, SecretPair passwords)
+    {
+        Files.Set(name, passwords);
+        if (Find(name) is not { } user)
+        {
+            return false;
+        }
+
+        string[] before = [.. user.PasswordHashes];
+        Put(user.Clone());
+        return before.Except(user.PasswordHashes).Any();
     }
 
     /// <summary>The user whose password this is; null if there is none or it may not log in.</summary>

@@ -85,7 +85,8 @@ public static class AclFile
 
     /// <summary>All users as the text of a file.</summary>
     internal static string Format(AccessControl access) =>
-        string.Concat(access.Users.Select(user => $"user {user.Name} {UserRules.Describe(user, access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Portable, access.RepliesAsRedis8)}\n"));
+        string.Concat(access.Users.Select(access.Files.ForSaving)
+            .Select(user => $"user {user.Name} {UserRules.Describe(user, access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Portable, access.RepliesAsRedis8)}\n"));
 
     /// <summary>Rules that name what does not exist are shown; others might be secrets.</summary>
     private static string Describe(string place, string rule, string error) =>

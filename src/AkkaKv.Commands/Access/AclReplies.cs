@@ -68,7 +68,7 @@ internal static class AclReplies
     }
 
     /// <summary>ACL SETUSER name [rule…]: all rules are applied, or none. The user, or null after an error.</summary>
-    public static AclUser? SetUser(AccessControl access, in Arguments request, ReplyWriter reply)
+    public static AclUser? SetUser(AccessControl access, in Arguments request, ReplyWriter reply, bool keepsPasswords = false)
     {
         string name = AclText.Of(request[2]);
         if (AclText.HasSpaces(name))
@@ -89,6 +89,17 @@ internal static class AclReplies
             reply.Error(
                 error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"ERR {error}" : $"ERR Error in ACL SETUSER modifier '{invalid}': {error}");
             return null;
+        }
+
+        if (access.Files.Forbids(user, rules))
+        {
+            reply.Error($"ERR The password of the user '{name}' comes from a password file; change that file");
+            return null;
+        }
+
+        if (keepsPasswords && access.Find(name) is { } known)
+        {
+            user.SetPasswords(known.PasswordHashes, known.NeedsNoPassword);
         }
 
         access.Put(user);

@@ -57,16 +57,21 @@ internal sealed class AclUser
     public void TakeRulesOf(AclUser other)
     {
         IsEnabled = other.IsEnabled;
-        NeedsNoPassword = other.NeedsNoPassword;
         SanitizesPayload = other.SanitizesPayload;
-        string[] hashes = [.. other.PasswordHashes];
-        PasswordHashes.Clear();
-        PasswordHashes.AddRange(hashes);
+        SetPasswords([.. other.PasswordHashes], other.NeedsNoPassword);
         Root = other.Root.Clone();
         AclSelector[] selectors = [.. other.Selectors.Select(selector => selector.Clone())];
         Selectors.Clear();
         Selectors.AddRange(selectors);
         RulesChanged();
+    }
+
+    /// <summary>Replaces its passwords.</summary>
+    public void SetPasswords(IReadOnlyList<string> hashes, bool needsNone)
+    {
+        NeedsNoPassword = needsNone;
+        PasswordHashes.Clear();
+        PasswordHashes.AddRange(hashes);
     }
 
     /// <summary>To be called after rules have changed.</summary>

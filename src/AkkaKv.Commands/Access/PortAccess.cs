@@ -40,6 +40,9 @@ public sealed class PortAccess
     /// <summary>Whether there is a user of that name.</summary>
     public bool Has(string user) => _access.Find(AclText.Of(Encoding.UTF8.GetBytes(user))) is not null;
 
+    /// <summary>A user's password file was read. Connections that are logged in stay.</summary>
+    public void SetFromFile(string user, SecretPair passwords) => _access.SetFromFile(AclFile.AsBytes(user), passwords);
+
     /// <summary>A new connection acts for the default user, if that one needs no password.</summary>
     public PortLogin Connect() => new(_access.Default, _access.Default.IsOpen);
 

@@ -66,7 +66,7 @@ public sealed class SettingsWait : ISessionHost
 
         _isReceived = true;
         _wasOpen ??= engine.Access.Default.IsOpen;
-        List<byte[][]> missing = [.. requests.Where(engine.ShardSettings.Lacks)];
+        List<byte[][]> missing = engine.ShardSettings.FindMissing(requests);
         if (missing.Count > 0)
         {
             ClientSession session = engine.Connect(this, "cluster", "", nowMs);

@@ -20,6 +20,8 @@ internal sealed class ShardSettings(CommandEngine engine)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private readonly HashSet<string> _removedUsers = new(StringComparer.Ordinal);
 
+    private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
+
     /// <summary>Whether the command changes what the shard has in common, when it comes through a router or from the master.</summary>
     public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
 
@@ -30,6 +32,18 @@ internal sealed class ShardSettings(CommandEngine engine)
     public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
         ? $"ERR '{parameter}' belongs to one node, and a router reaches whichever is the master (now {by.LocalAddress}); set it at the node itself"
         : null;
+
+    /// <summary>ACL DELUSER from another node may be the label of its next request; see <see cref="ConfiguredPasswords"/>.</summary>
+    public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
+    {
+        if (IsNode(by))
+        {
+            Passwords.ReadLabel(AclText.Of(name));
+        }
+    }
+
+    /// <summary>Whether a request comes from another node, and loses against this node's configured password.</summary>
+    public bool KeepsPassword(ClientSession by, string? subject) => subject is not null && IsNode(by) && Passwords.Overrules(subject);
 
     /// <summary>CONFIG SET has changed parameters.</summary>
     public void Changed(ClientSession by, IReadOnlyList<(string Name, string Value)> values)
@@ -58,7 +72,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     }
 
     /// <summary>ACL SETUSER has changed a user.</summary>
-    public void Changed(ClientSession by, AclUser user)
+    public void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
     {
         engine.Routers.UsersChanged();
         if (!IsForShard(by))
@@ -70,7 +84,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         _removedUsers.Remove(user.Name);
         if (MeansShard(by))
         {
-            Send(Encode(user));
+            Array.ForEach(Passwords.Label(hasNewPasswords && by.IsRouted ? null : ConfiguredPasswords.SubjectOf(user.Name), Encode(user)), Send);
         }
     }
 
@@ -114,14 +128,17 @@ internal sealed class ShardSettings(CommandEngine engine)
     {
         foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
         {
-            yield return Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes);
+            foreach (byte[][] request in Passwords.Label(ConfiguredPasswords.SubjectOf(ConfigTable.Find(name)), Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes)))
+            {
+                yield return request;
+            }
         }
 
-        foreach (string name in _users)
+        foreach (AclUser user in _users.Select(engine.Access.Find).OfType<AclUser>())
         {
-            if (engine.Access.Find(name) is { } user)
+            foreach (byte[][] request in Passwords.Label(ConfiguredPasswords.SubjectOf(user.Name), Encode(user)))
             {
-                yield return Encode(user);
+                yield return request;
             }
         }
 
@@ -131,13 +148,18 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether one of another node's <see cref="GetRequests"/> is about a parameter or a user for which nothing was set here.</summary>
-    public bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
+    /// <summary>Those of another node's <see cref="GetRequests"/> that are about a parameter or a user for which nothing was set here, with their labels.</summary>
+    public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
+        [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
+
+    private bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
         ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
         : !_users.Contains(AclText.Of(name)) && !_removedUsers.Contains(AclText.Of(name)));
 
     /// <summary>Whether the whole shard is meant: by the client of a router, or by another shard's master, which gives this one its first slots.</summary>
     private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
+
+    private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;
 
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 

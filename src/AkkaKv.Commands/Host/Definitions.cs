@@ -5,6 +5,9 @@ namespace AkkaKv.Commands.Host;
 /// <summary>What operators and clients have defined beside the keys (users, functions, scripts and settings), in the forms that files, replicas and other shards take.</summary>
 public sealed class Definitions(CommandEngine engine)
 {
+    /// <summary>The passwords of the configuration.</summary>
+    public ConfiguredPasswords Passwords { get; } = new(engine);
+
     /// <summary>The users as they are now, in lines of "user NAME rules", as a file of users has them; each character is one byte.</summary>
     public string GetUserLines() => AclFile.Format(engine.Access);
 

@@ -38,6 +38,11 @@ internal static class ParameterChanges
                 return new ParameterProblem(name, "can't set protected config");
             }
 
+            if (engine.Definitions.Passwords.IsFromFile(parameter))
+            {
+                return new ParameterProblem(name, "it comes from a password file; change that file");
+            }
+
             parameters.Add(parameter);
         }
 

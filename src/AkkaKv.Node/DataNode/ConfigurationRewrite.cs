@@ -21,11 +21,12 @@ internal sealed class ConfigurationRewrite
     private readonly RewrittenSettings _file;
     private readonly Dictionary<string, string> _atStart;
     private readonly string _usersAtStart;
+    private readonly Action _usersSaved;
 
     /// <summary>Takes note of what is in force at the start.</summary>
-    public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine)
+    public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine, Action usersSaved)
     {
-        (_disk, _settings, _engine) = (disk, settings, engine);
+        (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
         _file = new RewrittenSettings(disk, settings.StateDirectory);
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
@@ -73,7 +74,10 @@ internal sealed class ConfigurationRewrite
             .ToList();
         if (changed.Find(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal) && setting.Path.Count(c => c == '.') > 4) is not null)
             return "ERR Rewriting config file: a user's name has a dot in it; such users can only be kept in a file of users";
-        return Write(() => _file.Write(changed));
+        var error = Write(() => _file.Write(changed));
+        if (error is null && changed.Exists(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal)))
+            _usersSaved();
+        return error;
     }
 
     /// <summary>
@@ -95,7 +99,11 @@ internal sealed class ConfigurationRewrite
         var users = lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(' ', 3))
             .ToDictionary(words => $"{Users}.{Text(words[1])}.rules", words => (string?)Text(words[2]));
-        foreach (var path in _settings.DeclaredPaths(Users))
+
+        // A password file stays declared, so its user can only be turned off.
+        foreach (var name in _settings.Gateway.UserPasswords.Keys)
+            users.TryAdd($"{Users}.{name}.rules", "off");
+        foreach (var path in _settings.DeclaredPaths(Users).Where(path => path.EndsWith(".rules", StringComparison.Ordinal)))
             users.TryAdd(path, null);
         return users.Select(user => (user.Key, user.Value));
     }

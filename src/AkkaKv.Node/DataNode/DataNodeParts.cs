@@ -49,7 +49,8 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         Role = new RoleChanges(context, Replication, Startup, server);
         Status = new StatusReports(context, Engine, Replication);
         Publishing = new ClusterPublishing(context, Engine);
-        Settings = new SettingChanges(context, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
+        Passwords = new NodePasswords(context, Engine);
+        Settings = new SettingChanges(context, Passwords, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
         Stop = new DataNodeStop(context, Engine, Replication, Persistence, Aof, Startup);
     }
 
@@ -81,6 +82,8 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     public ClusterPublishing Publishing { get; }
 
+    public NodePasswords Passwords { get; }
+
     public SettingChanges Settings { get; }
 
     public DataNodeStop Stop { get; }
@@ -108,6 +111,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
     /// <summary>Closes the files and frees the data.</summary>
     public void Dispose()
     {
+        Passwords.Dispose();
         Startup.Abandon();
         Aof.Dispose();
         Engine.Dispose();

@@ -61,7 +61,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
             return;
         var request = RespRequest.Of(new ConnectRequest(other.Host, other.Port, replication.OutgoingTls), Patience, ["CLUSTER", "GATHER", text]) with
         {
-            Preamble = RespRequest.Login(replication.Credentials),
+            Logins = replication.Credentials.ToCommands(),
             TimeoutKind = TimeoutKind.WholeCall,
         };
         RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new GatheringAnswered(this, other, outcome.Answer)));

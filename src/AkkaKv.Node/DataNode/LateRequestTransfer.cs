@@ -2,6 +2,7 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Outbound;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Node.DataNode;
@@ -13,11 +14,12 @@ internal static class LateRequestTransfer
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Begins; <paramref name="keyspace"/> is told of the answer.</summary>
-    public static void Begin(Machine machine, LateRequest late, UpstreamSettings master, (string User, string Password) credentials, TlsContext? tls, IMailbox keyspace)
+    public static void Begin(Machine machine, LateRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
     {
         var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.Preliminaries + 1, Timeout)
         {
-            Preamble = [.. RespRequest.Login(credentials), .. late.Introduction],
+            Logins = credentials.ToCommands(),
+            Preamble = [.. late.Introduction],
         };
         var call = RespCall.Start(
             machine.Network,

@@ -214,6 +214,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
         try
         {
             DurableFiles.Rewrite(context.Machine.Disk, path, Encoding.Latin1.GetBytes(text));
+            parts.Passwords.Saved();
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

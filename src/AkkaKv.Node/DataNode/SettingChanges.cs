@@ -9,7 +9,7 @@ namespace AkkaKv.Node.DataNode;
 
 /// <summary>Applies the settings whose effects lie outside of the engine, at the start and after CONFIG SET.</summary>
 internal sealed class SettingChanges(
-    DataNodeContext context, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
+    DataNodeContext context, NodePasswords passwords, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
 {
     /// <summary>Timers do not take the longest interval that can be set, and an early reload does no harm.</summary>
     private const int ReloadMaxSeconds = 86_400;
@@ -24,13 +24,16 @@ internal sealed class SettingChanges(
     /// <summary>Applies the parameters that the node was started with. CONFIG REWRITE keeps what changes after that.</summary>
     public void Start()
     {
+        var hasReplacedPasswords = passwords.Start();
         AddEffects();
         aof.AddEffects(_effects);
         persistence.AddEffects(_effects);
         replication.AddEffects(_effects);
         foreach (var (name, _) in context.Settings.Parameters)
             _effects.Apply(ConfigTable.Find(name)!);
-        _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine);
+        _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine, passwords.Saved);
+        if (hasReplacedPasswords)
+            passwords.SaveAgain();
     }
 
     /// <summary>CONFIG SET has changed a parameter. Returns why that cannot be, or null.</summary>

@@ -47,13 +47,8 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     /// <summary>The certificates for links to other nodes; null: without TLS.</summary>
     public TlsContext? Tls() => replication.OutgoingTls;
 
-    /// <summary>The request by which this node logs in at another one; none without a password.</summary>
-    public string[][] Login() => replication.Credentials switch
-    {
-        (_, { Length: 0 }) => [],
-        ({ Length: 0 }, var password) => [["AUTH", password]],
-        var (user, password) => [["AUTH", user, password]],
-    };
+    /// <inheritdoc cref="Protocol.Credentials.ToCommands"/>
+    public string[][] Login() => replication.Credentials.ToCommands();
 
     /// <summary>Asks a sentinel for a change of the slot map. The next attempt goes to the next sentinel.</summary>
     public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeAsked(change, attempt));

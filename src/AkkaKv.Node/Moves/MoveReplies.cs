@@ -11,6 +11,8 @@ internal sealed class MoveReplies
     private readonly StringBuilder _kept = new();
     private long _keptNumber;
     private long _count;
+    private int _logins;
+    private int _refusedLogins;
     private string? _error;
 
     /// <summary>How many replies have come. Only <see cref="Take"/> tells whether they were successes.</summary>
@@ -24,6 +26,13 @@ internal sealed class MoveReplies
             lock (_lock)
                 return _kept.ToString();
         }
+    }
+
+    /// <summary>The first replies answer this many AUTH commands, of which only one has to succeed.</summary>
+    public void ExpectLogins(int count)
+    {
+        lock (_lock)
+            _logins = count;
     }
 
     /// <summary>Keeps the reply of this number, counted from 1, for the caller to judge even if it is an error.</summary>
@@ -61,7 +70,7 @@ internal sealed class MoveReplies
                     _kept.Append(Encoding.UTF8.GetString(bytes[begin..position]));
                 if (status != ParseStatus.Ok)
                     return status != ParseStatus.Error;
-                if (_scanner.Type == '-' && !isKept)
+                if (_scanner.Type == '-' && !isKept && (_count >= _logins || ++_refusedLogins == _logins))
                     _error ??= Encoding.UTF8.GetString(bytes[(begin + 1)..position]).TrimEnd();
                 Volatile.Write(ref _count, _count + 1);
             }

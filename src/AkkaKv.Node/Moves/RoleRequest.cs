@@ -21,7 +21,7 @@ internal static class RoleRequest
         {
             if (outcome.Error is { } error)
                 host.Log.Warning("The master could not be asked for its role: {0}", error.Message);
-            else if (outcome.Replies.Select(RespOutcome.Parse).FirstOrDefault(reply => reply is { IsError: true }) is { } refusal)
+            else if (outcome.Answer is { IsError: true } refusal)
                 host.Log.Warning("The master does not give its role to this node: {0}", refusal.Text);
         });
     }

@@ -36,8 +36,10 @@ internal sealed class TransferAttempt
         (_host, _move, _state, _history, _pacer) = (host, move, state, history, pacer);
         _feed = new MoveFeed(host, move, link);
         history.KeysSent = 0;
+        var logins = host.Login();
+        link.Replies.ExpectLogins(logins.Length);
         link.StartReceiving();
-        foreach (var login in host.Login())
+        foreach (var login in logins)
             _feed.Send(login);
         SendStart();
         Enter(Clearing);

@@ -16,6 +16,7 @@ internal sealed class RespCall : IReplyListener
     private readonly Action<RespOutcome> _done;
     private readonly TrafficCounters _traffic;
     private readonly List<byte[]> _replies = [];
+    private readonly Queue<string[]> _logins;
     private CallConnection? _connection;
     private IDisposable? _timer;
     private CallStage _stage;
@@ -26,6 +27,7 @@ internal sealed class RespCall : IReplyListener
     private RespCall(IWorkers workers, RespRequest request, Action<RespOutcome> done)
     {
         (_workers, _request, _done) = (workers, request, done);
+        _logins = new(request.Logins);
         _traffic = new TrafficCounters(request.Traffic);
     }
 
@@ -51,7 +53,9 @@ internal sealed class RespCall : IReplyListener
             if (_isOver || _stage is CallStage.Refused or CallStage.Answered)
                 return;
             connection = _connection;
-            if (_stage == CallStage.Preamble && reply[0] != '-')
+            if (reply[0] != '-')
+                _logins.Clear();
+            if (_stage == CallStage.Preamble && (reply[0] != '-' || _logins.Count > 0))
                 next = TakeNextOutput();
             else if (!IsLast(reply))
                 return;
@@ -111,9 +115,9 @@ internal sealed class RespCall : IReplyListener
     private OutputBuffer TakeNextOutput()
     {
         var output = new OutputBuffer();
-        _stage = _preambleSent < _request.Preamble.Count ? CallStage.Preamble : CallStage.Sending;
+        _stage = _logins.Count > 0 || _preambleSent < _request.Preamble.Count ? CallStage.Preamble : CallStage.Sending;
         if (_stage == CallStage.Preamble)
-            RequestWriter.Write(output, _request.Preamble[_preambleSent++]);
+            RequestWriter.Write(output, _logins.TryDequeue(out var login) ? login : _request.Preamble[_preambleSent++]);
         else
             _request.Commands.MoveTo(output);
         _expectedSentBytes += output.Length;

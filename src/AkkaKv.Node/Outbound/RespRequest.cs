@@ -10,7 +10,10 @@ namespace AkkaKv.Node.Outbound;
 /// <param name="Timeout">The time limit; see <see cref="TimeoutKind"/>.</param>
 internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands, int ReplyCount, TimeSpan Timeout)
 {
-    /// <summary>Commands such as AUTH and SELECT that go first, one by one. Nothing follows a refused one, because it would mean something else.</summary>
+    /// <summary>AUTH commands, which are tried until one is accepted. If none is, the call ends as after a refused preamble.</summary>
+    public IReadOnlyList<string[]> Logins { get; init; } = [];
+
+    /// <summary>Commands such as SELECT that follow the login, one by one. Nothing follows a refused one, because it would mean something else.</summary>
     public IReadOnlyList<string[]> Preamble { get; init; } = [];
 
     /// <summary>What <see cref="Timeout"/> limits.</summary>
@@ -21,14 +24,6 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
 
     /// <summary>Where the bytes are counted, if anywhere.</summary>
     public TrafficCounters? Traffic { get; init; }
-
-    /// <summary>The command that logs in, or none without a password.</summary>
-    public static string[][] Login((string User, string Password) credentials) => credentials switch
-    {
-        (_, { Length: 0 }) => [],
-        ({ Length: 0 }, var password) => [["AUTH", password]],
-        var (user, password) => [["AUTH", user, password]],
-    };
 
     /// <summary>A request that sends these commands in one go.</summary>
     public static RespRequest Of(ConnectRequest target, TimeSpan timeout, params string[][] commands)

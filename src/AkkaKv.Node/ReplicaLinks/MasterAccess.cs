@@ -26,7 +26,8 @@ internal sealed class MasterAccess(NodeSettings settings, ServerSettings inForce
     public TlsContext Tls => tls;
 
     /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
-    public (string User, string Password) Credentials => (inForce.Get(Setting.MasterUser), inForce.Get(Setting.MasterPassword));
+    public Credentials Credentials => new(
+        inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword) ? settings.Replication.MasterPassword.Value : new SecretPair(inForce.Get(Setting.MasterPassword)));
 
     /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
     public string? UseTls(bool isOn)
@@ -46,15 +47,13 @@ internal sealed class MasterAccess(NodeSettings settings, ServerSettings inForce
             host,
             port,
             _gateway.ReachablePort,
-            User: inForce.Get(Setting.MasterUser),
-            Password: inForce.Get(Setting.MasterPassword),
             TimeoutMs: (long)inForce.Get(Setting.ReplTimeout).TotalMilliseconds,
             RetrySpread: random.NextDouble() / 2,
             Takeover: takeover));
     }
 
-    /// <summary>Sets the link's source address, and the cluster and address that this replica announces.</summary>
-    public UpstreamSettings Introduce(UpstreamSettings link) => link with
+    /// <summary>Sets the link's login and source address, and the cluster and address that this replica announces.</summary>
+    public UpstreamSettings Introduce(UpstreamSettings link) => link.With(Credentials) with
     {
         ClusterId = ChosenByOperator is null ? guard.ClusterId : "",
         SourceAddress = inForce.Get(Setting.SourceAddress),

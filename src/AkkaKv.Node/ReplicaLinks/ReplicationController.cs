@@ -121,7 +121,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public TlsContext? OutgoingTls => _access.OutgoingTls;
 
     /// <inheritdoc cref="MasterAccess.Credentials"/>
-    public (string User, string Password) Credentials => _access.Credentials;
+    public Credentials Credentials => _access.Credentials;
 
     /// <inheritdoc cref="OutgoingStream.LeavesBehind"/>
     public bool LeavesBehind => _stream.LeavesBehind;

@@ -20,7 +20,7 @@ internal sealed class ReplicationParameters(ReplicationHistory history, StreamUp
         });
         effects.On(Setting.FullSyncDelay, delay => replicas.FullSyncs.Settings = replicas.FullSyncs.Settings with { DelayMs = (long)delay.TotalMilliseconds });
         effects.On(Setting.FullSyncReplicas, count => replicas.FullSyncs.Settings = replicas.FullSyncs.Settings with { ReplicasMax = count });
-        effects.On(Setting.MasterPassword, password => master.ChangeAccess(link => link with { Password = password }));
+        effects.On(Setting.MasterPassword, _ => master.ChangeAccess(link => link.With(access.Credentials)));
         effects.On(Setting.MasterUser, user => master.ChangeAccess(link => link with { User = user }));
         effects.On(Setting.SourceAddress, _ => master.Change(access.Introduce));
         effects.On(Setting.ReplicaAnnounceHost, _ => master.Change(access.Introduce));

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Saving;
 /// <param name="machine">Provides the network and the timers.</param>
 /// <param name="credentials">User and password; empty without one.</param>
 /// <param name="tls">The certificates; null: without TLS.</param>
-internal sealed class MemberInfo(Machine machine, (string User, string Password) credentials, TlsContext? tls)
+internal sealed class MemberInfo(Machine machine, Credentials credentials, TlsContext? tls)
 {
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(3);
 
@@ -26,7 +26,7 @@ internal sealed class MemberInfo(Machine machine, (string User, string Password)
         }
 
         // AUTH is not a preamble: a node without a password refuses it, and still answers INFO.
-        var request = RespRequest.Of(new ConnectRequest(address.Host, address.Port, tls), AnswerTimeMax, [.. RespRequest.Login(credentials), ["INFO", "replication"]]);
+        var request = RespRequest.Of(new ConnectRequest(address.Host, address.Port, tls), AnswerTimeMax, [.. credentials.ToCommands(), ["INFO", "replication"]]);
         RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(outcome.Answer is { IsError: false } info ? info.Text : ""));
     }
 }

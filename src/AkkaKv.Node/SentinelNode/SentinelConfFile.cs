@@ -62,7 +62,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         foreach (var declared in SentinelConfiguration.WatchedAtStart(settings, state))
         {
             var known = state.Find(declared.Name);
-            Add(lines, known?.RunTimeSettings ?? declared, known);
+            Add(lines, known?.RunTimeSettings ?? new SentinelLogins(settings).AtMaster(declared.Name).ApplyTo(declared), known);
         }
         foreach (var (option, of) in lines)
             yield return new RedisConfParameter($"sentinel {option}", of);
@@ -80,7 +80,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         Line("master-reboot-down-after-period", Text(master.MasterRebootDownAfterMs), master.MasterRebootDownAfterMs == 0);
         Line("notification-script", master.NotificationScript);
         Line("client-reconfig-script", master.ClientReconfigScript);
-        Line("auth-pass", master.AuthPassword);
+        Line("auth-pass", master.IsPasswordFromFile ? null : master.AuthPassword);
         Line("auth-user", master.AuthUser);
         Lines("rename-command", master.CommandNames.Renamed.Select(name => $"{name.Key} {name.Value}"));
         Line("config-epoch", Text(known?.ConfigEpoch ?? 0));

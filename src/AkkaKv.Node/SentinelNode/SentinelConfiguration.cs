@@ -62,7 +62,7 @@ internal static class SentinelConfiguration
         };
     }
 
-    /// <summary>The settings of a master.</summary>
+    /// <summary>The settings of a master. <see cref="ConfiguredLogin"/> adds the password.</summary>
     public static MasterSettings Master(WatchedMasterSettings master) => new()
     {
         Name = master.Name,
@@ -80,20 +80,20 @@ internal static class SentinelConfiguration
             .Aggregate(CommandNames.Usual, (names, parts) => names.With(parts[0], parts[1])),
         TrustHardEvidence = master.TrustHardEvidence,
         AuthUser = master.User.Length > 0 ? master.User : null,
-        AuthPassword = master.Password.Value.IsSet ? master.Password.Current : null,
+        ConfiguredPasswordMark = "",
     };
 
     private static HostPort Address(HostPort address) => new(address.Host, address.Port);
 
     /// <summary>The options of the whole sentinel: those that SENTINEL CONFIG SET changed, or as declared.</summary>
-    public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards) => (state.Options ?? new SentinelOptions
+    public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards, string peerPassword) => (state.Options ?? new SentinelOptions
     {
         ResolveHostnames = settings.ResolveHostnames,
         AnnounceHostnames = settings.AnnounceHostnames,
         AnnounceIp = settings.AnnounceHost,
         AnnouncePort = settings.AnnouncePort,
         SentinelUser = settings.PeerUser,
-        SentinelPassword = settings.PeerPassword.Current,
+        SentinelPassword = peerPassword,
     })
     with
     {

@@ -18,7 +18,8 @@ internal sealed class SentinelProfile
         MyId = state.MyId;
         Voters = SentinelConfiguration.Voters(settings);
         MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
-        Options = SentinelConfiguration.Options(Settings, state, settings.HasShards);
+        Logins = new SentinelLogins(settings);
+        Options = SentinelConfiguration.Options(Settings, state, settings.HasShards, Logins.PeerOption);
         Timings = new SentinelTimings { DefaultDownAfterMs = MasterDefaults.DownAfterMs, DefaultFailoverTimeoutMs = MasterDefaults.FailoverTimeoutMs };
         ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
     }
@@ -38,6 +39,9 @@ internal sealed class SentinelProfile
     /// <summary>The settings of a master that is added at run time.</summary>
     public MasterSettings MasterDefaults { get; }
 
+    /// <summary>Its logins at others.</summary>
+    public SentinelLogins Logins { get; }
+
     /// <summary>What SENTINEL CONFIG SET changes.</summary>
     public SentinelOptions Options { get; set; }
 
@@ -50,7 +54,7 @@ internal sealed class SentinelProfile
     /// <summary>The port that the sentinel listens on; null until it does.</summary>
     public int? ListeningPort { get; set; }
 
-    /// <summary>How this sentinel presents itself. Like Redis, it logs in at Redis Sentinels with its own password if no other is given.</summary>
+    /// <summary>How this sentinel presents itself.</summary>
     public SentinelIdentity Identity
     {
         get
@@ -63,9 +67,7 @@ internal sealed class SentinelProfile
             {
                 ClusterId = ClusterId,
                 TellsAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
-                Credentials = Options.SentinelPassword.Length > 0
-                    ? new SentinelCredentials(Options.SentinelUser, Options.SentinelPassword)
-                    : new SentinelCredentials("", Settings.Password.Current),
+                Credentials = Logins.AtPeers(Options),
             };
         }
     }

@@ -26,7 +26,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     public static SentinelStateJournal Open(NodeSettings settings, Machine machine, ILog log)
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
-        var state = SentinelConfiguration.Identify(settings, file.Read(), machine.Random);
+        var state = new SentinelLogins(settings).Refresh(SentinelConfiguration.Identify(settings, file.Read(), machine.Random), log);
         var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null } ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log) : null;
         confFile?.Keep(state);
         return new SentinelStateJournal(file, confFile, state, machine.Workers, log);

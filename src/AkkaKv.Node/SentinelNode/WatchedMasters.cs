@@ -51,7 +51,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void Watch(MasterSettings settings)
     {
         var defaults = profile.MasterDefaults;
-        var complete = settings with
+        var complete = profile.Logins.AtMaster(settings.Name).ApplyTo(settings with
         {
             ParallelSyncs = defaults.ParallelSyncs,
             MasterRebootDownAfterMs = defaults.MasterRebootDownAfterMs,
@@ -61,8 +61,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
             CommandNames = defaults.CommandNames,
             TrustHardEvidence = defaults.TrustHardEvidence,
             AuthUser = defaults.AuthUser,
-            AuthPassword = defaults.AuthPassword,
-        };
+            ConfiguredPasswordMark = defaults.ConfiguredPasswordMark,
+        });
         var remembered = new MasterState(complete.Name, complete.Address, 0, 0, "", 0, [], [], complete);
         journal.Change(journal.State.With(remembered));
         WatchDeclared(complete);
@@ -168,6 +168,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         // The monitor is created on another thread, so everything that may change is read here.
         var (identity, timings) = (profile.Identity, profile.Timings);
         var remembered = journal.State.Find(master.Name) ?? SentinelConfiguration.Known(profile.Settings, master.Name);
+        var login = profile.Logins.AtMaster(master.Name);
+        master = login.ApplyTo(master);
+        if (remembered?.RunTimeSettings is { } changed)
+            remembered = remembered with { RunTimeSettings = login.ApplyTo(changed) };
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         var monitor = host.Start(master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed));
         foreach (var peer in peers.Found)

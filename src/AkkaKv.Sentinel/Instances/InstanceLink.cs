@@ -141,9 +141,8 @@ internal sealed class InstanceLink
         Enter(LinkState.Up);
         _failedAttempts = 0;
         _wasUp = true;
-        var settings = _monitor.Settings;
-        if (settings.AuthPassword is { } password)
-            Send(CommandTag.Introduction, settings.AuthUser is { } user ? ["AUTH", user, password] : ["AUTH", password]);
+        foreach (var login in _monitor.Settings.Credentials.ToCommands())
+            Send(CommandTag.Introduction, login);
         Introduce();
         Ping();
         RequestInfo();

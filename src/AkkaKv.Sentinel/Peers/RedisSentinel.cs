@@ -33,9 +33,8 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     {
         Link.Opened();
         _asked.Clear();
-        var peers = monitor.Identity.Credentials;
-        if (peers.Password.Length > 0)
-            Link.Send(CommandTag.Introduction, peers.User.Length > 0 ? ["AUTH", peers.User, peers.Password] : ["AUTH", peers.Password]);
+        foreach (var login in monitor.Identity.Credentials.ToCommands())
+            Link.Send(CommandTag.Introduction, login);
         Link.Send(CommandTag.Introduction, "CLIENT", "SETNAME", monitor.Identity.ConnectionName("cmd"));
         Ping();
     }

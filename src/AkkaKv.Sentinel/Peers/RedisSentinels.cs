@@ -205,11 +205,8 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
     private void Subscribe(PlainLink link)
     {
         var settings = monitor.Settings;
-        if (settings.AuthPassword is { } password)
-        {
-            var auth = settings.CommandNames.Of("AUTH");
-            link.Send(CommandTag.Introduction, settings.AuthUser is { } user ? [auth, user, password] : [auth, password]);
-        }
+        foreach (var login in settings.Credentials.ToCommands())
+            link.Send(CommandTag.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
         link.Send(CommandTag.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
         link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), SentinelGreeting.Channel);
     }

@@ -49,7 +49,7 @@ internal static class MasterOptions
         switch (option)
         {
             case "auth-pass":
-                return settings with { AuthPassword = text };
+                return settings with { AuthPassword = text, FallbackPassword = "", IsPasswordFromFile = false };
             case "auth-user":
                 return settings with { AuthUser = text };
             case "notification-script":

@@ -9,6 +9,9 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>What SENTINEL CONFIG SET changed last; null when everything is as declared.</summary>
     public SentinelOptions? Options { get; init; }
 
+    /// <summary>Stands for the peer password that was configured when <see cref="Options"/> were written; null: unknown.</summary>
+    public string? PeerPasswordMark { get; init; }
+
     /// <summary>Its part in the agreement on the slot map; null where there are no shards.</summary>
     public SlotMemory? Slots { get; init; }
 

@@ -31,6 +31,8 @@ public static class SentinelStateCodec
             json.WriteEndArray();
             if (state.Options is { } options)
                 WriteOptions(json, options);
+            if (state is { Options: not null, PeerPasswordMark: { } mark })
+                json.WriteString("configured-peer-password", mark);
             if (state.Slots is { } slots)
                 SlotMemoryCodec.Write(json, slots);
             json.WriteEndObject();
@@ -56,6 +58,7 @@ public static class SentinelStateCodec
                 [.. root.GetProperty("removed").EnumerateArray().Select(name => name.GetString() ?? "")])
             {
                 Options = root.TryGetProperty("options", out var options) ? ReadOptions(options) : null,
+                PeerPasswordMark = root.TryGetProperty("configured-peer-password", out var mark) ? mark.GetString() : null,
                 Slots = root.TryGetProperty(SlotMemoryCodec.Name, out var slots) ? SlotMemoryCodec.Read(slots) : null,
             };
         }
@@ -135,7 +138,9 @@ public static class SentinelStateCodec
         json.WriteNumber("failover-timeout", settings.FailoverTimeoutMs);
         json.WriteNumber("parallel-syncs", settings.ParallelSyncs);
         json.WriteString("auth-user", settings.AuthUser);
-        json.WriteString("auth-pass", settings.AuthPassword);
+        json.WriteString("auth-pass", settings.IsPasswordFromFile ? null : settings.AuthPassword);
+        json.WriteBoolean("password-from-file", settings.IsPasswordFromFile);
+        json.WriteString("configured-password", settings.ConfiguredPasswordMark);
         json.WriteString("notification-script", settings.NotificationScript);
         json.WriteString("client-reconfig-script", settings.ClientReconfigScript);
         json.WriteNumber("master-reboot-down-after-period", settings.MasterRebootDownAfterMs);
@@ -158,6 +163,8 @@ public static class SentinelStateCodec
         ParallelSyncs = settings.GetProperty("parallel-syncs").GetInt32(),
         AuthUser = settings.GetProperty("auth-user").GetString(),
         AuthPassword = settings.GetProperty("auth-pass").GetString(),
+        IsPasswordFromFile = settings.TryGetProperty("password-from-file", out var fromFile) && fromFile.GetBoolean(),
+        ConfiguredPasswordMark = settings.TryGetProperty("configured-password", out var mark) ? mark.GetString() : null,
         NotificationScript = settings.GetProperty("notification-script").GetString(),
         ClientReconfigScript = settings.GetProperty("client-reconfig-script").GetString(),
         MasterRebootDownAfterMs = settings.GetProperty("master-reboot-down-after-period").GetInt64(),

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Node;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Server.CommandLine;
 
@@ -49,16 +51,22 @@ internal sealed class ServerOptions
             throw new BackupException(Failure.Usage, problem);
         if (tls is null && _tls.HasCertificate(parsed))
             throw new BackupException(Failure.Usage, $"TLS needs {_address.Name}-ca-file");
+        var fromFile = parsed.GetValue(_password) is null ? ReadSecret(parsed, _passwordFile) : null;
+        var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
         return new ServerAccess
         {
             Address = address,
             User = parsed.GetValue(_user) ?? "",
-            Password = parsed.GetValue(_password) ?? ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable(PasswordVariable) ?? "",
+            Password = parsed.GetValue(_password) ?? fromFile ?? Environment.GetEnvironmentVariable(PasswordVariable) ?? "",
             Tls = tls,
             MasterName = parsed.GetValue(_masterName) ?? "",
-            SentinelPassword = ReadSecret(parsed, _sentinelPasswordFile) ?? "",
+            SentinelPassword = sentinelPassword ?? "",
+            ReadPasswords = Follow(parsed.GetValue(_passwordFile), fromFile),
+            ReadSentinelPasswords = Follow(parsed.GetValue(_sentinelPasswordFile), sentinelPassword),
         };
     }
+
+    private static Func<SecretPair>? Follow(string? path, string? first) => path is null || first is null ? null : new PasswordFile(Machine.Real.Disk, path, first).Read;
 
     private static string? ReadSecret(ParseResult parsed, Option<string?> option)
     {

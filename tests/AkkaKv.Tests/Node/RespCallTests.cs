@@ -24,10 +24,12 @@ public sealed class RespCallTests : IDisposable
     public void Dispose() => _server.Dispose();
 
     [Fact]
-    public async Task Replies_that_come_byte_by_byte_are_collected_after_the_login()
+    public async Task Replies_that_come_byte_by_byte_are_collected_after_the_first_accepted_login()
     {
-        Start(RespRequest.Of(Target, Long, ["MULTI"], ["EXEC"]) with { Preamble = RespRequest.Login(("", "secret")) });
+        Start(RespRequest.Of(Target, Long, ["MULTI"], ["EXEC"]) with { Logins = [["AUTH", "x"], ["AUTH", "secret"], ["AUTH", "unused"]] });
         using NetworkStream peer = await AcceptAsync();
+        await ExpectAsync(peer, "*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n");
+        peer.Write("-WRONGPASS no\r\n"u8);
         await ExpectAsync(peer, "*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n");
         peer.Write("+OK\r\n"u8);
         await ExpectAsync(peer, "*1\r\n$5\r\nMULTI\r\n*1\r\n$4\r\nEXEC\r\n");

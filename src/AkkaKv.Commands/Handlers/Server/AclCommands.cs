@@ -20,9 +20,12 @@ internal static class AclCommands
     /// <summary>ACL SETUSER name [rule…]. Connections that listen to what the user may not hear any more end.</summary>
     public static void SetUser(CommandContext context)
     {
-        if (AclReplies.SetUser(context.Engine.Access, context.Args, context.Reply) is { } user)
+        string name = AclText.Of(context.Args[2]);
+        string? markBefore = context.Engine.Access.Find(name) is { } known ? PasswordMark.Of(known) : null;
+        bool keepsPasswords = context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
+        if (AclReplies.SetUser(context.Engine.Access, context.Args, context.Reply, keepsPasswords) is { } user)
         {
-            context.Engine.ShardSettings.Changed(context.Session, user);
+            context.Engine.ShardSettings.Changed(context.Session, user, hasNewPasswords: PasswordMark.Of(user) != markBefore);
             context.Engine.CloseRefusedListeners(user);
         }
     }
@@ -30,6 +33,7 @@ internal static class AclCommands
     /// <summary>ACL DELUSER name…: how many there were. Their connections end.</summary>
     public static void DeleteUser(CommandContext context)
     {
+        context.Engine.ShardSettings.ReadLabel(context.Session, context.Args[2]);
         foreach (AclUser user in AclReplies.DeleteUsers(context.Engine.Access, context.Args, context.Reply))
         {
             context.Engine.ShardSettings.Removed(context.Session, user);

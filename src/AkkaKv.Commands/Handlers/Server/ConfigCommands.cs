@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Statistics;
@@ -51,7 +52,12 @@ internal static class ConfigCommands
             }
         }
 
-        if (ParameterChanges.Apply(context.Engine, values, context.Session) is not { } problem)
+        values.RemoveAll(value => context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(ConfigTable.Find(value.Name))));
+        if (values.Count == 0)
+        {
+            context.Reply.Ok();
+        }
+        else if (ParameterChanges.Apply(context.Engine, values, context.Session) is not { } problem)
         {
             context.Engine.ShardSettings.Changed(context.Session, values);
             context.Reply.Ok();

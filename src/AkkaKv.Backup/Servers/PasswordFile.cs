@@ -1,0 +1,35 @@
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Backup.Servers;
+
+/// <summary>The password file of a tool that may outlive a rotation.</summary>
+/// <param name="disk">The disk.</param>
+/// <param name="path">The file.</param>
+/// <param name="first">The password that it had at the start.</param>
+internal sealed class PasswordFile(IDisk disk, string path, string first)
+{
+    private readonly SecretFile _file = new("", path);
+    private SecretPair _last = new(first);
+
+    /// <summary>The passwords in the file and in <c>FILE.previous</c>, or the last ones that could be read.</summary>
+    public SecretPair Read()
+    {
+        if (HasContent() && _file.TryRead(FileContents.Read(disk, _file.Paths), out var passwords) is null)
+            _last = passwords;
+        return _last;
+    }
+
+    /// <summary>A pipe has no length, and a second read of one may block.</summary>
+    private bool HasContent()
+    {
+        try
+        {
+            return disk.GetStatus(disk.ResolveLinks(path)) is { Length: > 0 };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>The passwords in a data node's configuration, and their precedence over those that other nodes remember.</summary>
+/// <remarks>
+/// Nodes hand on what was set through a router for as long as one of them runs, so a rolling restart with a new password would bring the old one back. Each such request therefore follows a
+/// label with the mark of the sender's configured password, and a node whose configuration differs keeps its own. A password that an operator sets right now has no label. The label is an
+/// ACL DELUSER of a name that no user can have, which Redis and earlier releases ignore.
+/// </remarks>
+public sealed class ConfiguredPasswords(CommandEngine engine)
+{
+    private const string LabelWord = "configured-password";
+    private const string FileMark = "file";
+    private const int NoticeLevel = 2;
+
+    private static readonly string DefaultUser = SubjectOf(AccessControl.DefaultName);
+
+    private readonly Dictionary<string, string> _marks = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
+    private (string Subject, string Mark)? _label;
+
+    /// <summary>Stands for the default user's passwords as CONFIG REWRITE or ACL SAVE would write them.</summary>
+    public string SavedDefaultMark => PasswordMark.Of(engine.Access.Files.ForSaving(engine.Access.Default));
+
+    /// <summary>Whether the default user has the password of <c>requirepass</c>, or is turned off.</summary>
+    public bool IsRequirePassInForce => engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
+
+    /// <summary>Takes note of what the configuration itself says, without what CONFIG REWRITE has kept.</summary>
+    /// <param name="passwordMark">Stands for <c>requirepass</c>; empty: there is none.</param>
+    /// <param name="masterPasswordMark">The same for <c>masterauth</c>.</param>
+    /// <param name="userLines">The declared users.</param>
+    public void Declare(string passwordMark, string masterPasswordMark, string userLines)
+    {
+        _marks[DefaultUser] = passwordMark;
+        _marks[Setting.MasterPassword.Name] = masterPasswordMark;
+        foreach (AclUser user in AclFile.Parse(engine.Access, "users", userLines, out _))
+        {
+            _marks[SubjectOf(user.Name)] = user.NeedsNoPassword ? "" : PasswordMark.Of(user);
+        }
+    }
+
+    /// <summary>Makes <c>requirepass</c> the default user's only password.</summary>
+    public void ResetDefaultUser() => engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
+
+    /// <summary>A user's password file was read. Clients that are logged in stay. Returns whether the user has lost a password.</summary>
+    public bool SetFromFile(string user, SecretPair passwords)
+    {
+        string name = AclFile.AsBytes(user);
+        _marks[SubjectOf(name)] = FileMark;
+        if (name == AccessControl.DefaultName)
+        {
+            engine.Settings.RequirePass = passwords.Current;
+        }
+
+        return engine.Access.SetFromFile(name, passwords);
+    }
+
+    /// <summary>The file of <c>masterauth</c> was read.</summary>
+    public void SetMasterPasswordFromFile(SecretPair passwords)
+    {
+        _marks[Setting.MasterPassword.Name] = FileMark;
+        engine.Settings.Set(Setting.MasterPassword, passwords.Current);
+        engine.Server.ApplySetting(Setting.MasterPassword);
+    }
+
+    /// <summary>What a label calls a user's passwords.</summary>
+    internal static string SubjectOf(string user) => $"user:{user}";
+
+    /// <summary>What a label calls a parameter; null if it is no password.</summary>
+    internal static string? SubjectOf(ConfigParameter? parameter) => parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
+
+    internal static bool IsLabel(byte[][] request) => request is [_, _, var name] && AclText.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
+
+    internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
+
+    /// <summary>A request, behind its label if it needs one. An engine without a configuration sends none.</summary>
+    internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
+        ? [request]
+        : [[[.. "ACL"u8], [.. "DELUSER"u8], AclText.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
+
+    /// <summary>Another node has sent ACL DELUSER with this name.</summary>
+    internal void ReadLabel(string name) => _label = name.Split(' ') is [LabelWord, var subject, var mark] ? (subject, mark) : null;
+
+    /// <summary>Whether this node keeps its own password instead of the one that another node sends now. It uses up the label.</summary>
+    internal bool Overrules(string subject)
+    {
+        string own = _marks.GetValueOrDefault(subject, "");
+        bool differs = _label is { } label && label.Subject == subject && own.Length > 0 && label.Mark != own;
+        _label = null;
+        if (differs && _logged.Add(subject))
+        {
+            engine.Server.Log(NoticeLevel, $"The password of {subject} is not taken from another node, because this node's configuration has a different one than that node's");
+        }
+
+        return differs || own == FileMark;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Commands.Access;
+
+/// <summary>The users whose passwords come from files. The file is their only source, so a retired password cannot return from a saved or replicated copy of the user.</summary>
+internal sealed class FilePasswords
+{
+    private readonly Dictionary<string, string[]> _hashes = new(StringComparer.Ordinal);
+
+    public bool Has(string user) => _hashes.ContainsKey(user);
+
+    public void Set(string user, SecretPair passwords) => _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
+
+    /// <summary>Gives a user the passwords of its file, if it has one.</summary>
+    public void Impose(AclUser user)
+    {
+        if (_hashes.TryGetValue(user.Name, out string[]? hashes))
+        {
+            user.SetPasswords(hashes, needsNone: false);
+        }
+    }
+
+    /// <summary>
+    /// Whether ACL SETUSER asks for other passwords than the file has. A whole user with hashes, as masters and restores send it, is not refused: it is taken without its passwords.
+    /// </summary>
+    /// <param name="changed">The user with the rules applied.</param>
+    /// <param name="rules">The rules.</param>
+    public bool Forbids(AclUser changed, List<string> rules) =>
+        _hashes.TryGetValue(changed.Name, out string[]? hashes)
+        && !changed.PasswordHashes.ToHashSet().SetEquals(hashes)
+        && (rules is not ["reset", ..] || rules.Exists(rule => rule.StartsWith('>')));
+
+    /// <summary>The user as it is saved: without passwords that come from a file.</summary>
+    public AclUser ForSaving(AclUser user)
+    {
+        if (!Has(user.Name))
+        {
+            return user;
+        }
+
+        AclUser saved = user.Clone();
+        saved.SetPasswords([], needsNone: false);
+        return saved;
+    }
+}

@@ -1,0 +1,122 @@
+using System.Text;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Access;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Applies a data node's configured passwords: at the start, where a changed one replaces what was saved, and whenever one of their files changes.</summary>
+/// <remarks>
+/// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then stands over <c>gateway.password</c>. So the node records which password was configured when they were
+/// saved. A redis.conf is the operator's own file, and is read as Redis reads it.
+/// </remarks>
+internal sealed class NodePasswords(DataNodeContext context, CommandEngine engine) : IDisposable
+{
+    private const string Password = "akkakv.gateway.password";
+    private const string MasterPassword = "akkakv.replication.master-password";
+    private const string DefaultUser = "default";
+
+    private readonly StateFile _record = new(context.Machine.Disk, context.Settings.StateDirectory, "password.mark");
+    private readonly List<IDisposable> _subscriptions = [];
+
+    private NodeSettings Settings => context.Settings;
+
+    private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
+
+    private bool HasAclFile => engine.Settings.AclFile.Length > 0;
+
+    private bool IsDefaultUserKept => Settings.Rewritten.Contains($"akkakv.gateway.users.{DefaultUser}.rules");
+
+    /// <summary>Applies them before the first client is served. Returns whether saved passwords were replaced, so that <see cref="SaveAgain"/> is due.</summary>
+    public bool Start()
+    {
+        // Files that the server writes itself differ from node to node without anybody having changed them.
+        Passwords.Declare(MarkOf(Password), MarkOf(MasterPassword), HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
+        var isOutdated = IsSavedPasswordOutdated();
+        if (isOutdated)
+        {
+            Passwords.ResetDefaultUser();
+            context.Log.Info("{0} was changed in the configuration since the default user was saved: the saved passwords are no longer accepted", Password);
+        }
+
+        var users = Settings.Gateway.UserPasswords.ToDictionary();
+        if (Settings.SecretFileOf(Password) is not null)
+            users.TryAdd(DefaultUser, Settings.Gateway.Password);
+        foreach (var (user, secret) in users)
+            Follow(secret, passwords => SetFromFile(user, passwords));
+        if (Settings.SecretFileOf(MasterPassword) is not null)
+            Follow(Settings.Replication.MasterPassword, Passwords.SetMasterPasswordFromFile);
+        if (engine.Settings.RequirePass.Length > 0 && !Passwords.IsRequirePassInForce)
+            context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default stand over it. Change that user's password with ACL SETUSER", Password);
+        return isOutdated;
+    }
+
+    /// <summary>Removes the replaced passwords from the disk, so that neither ACL LOAD nor a return to the former configuration brings them back.</summary>
+    public void SaveAgain()
+    {
+        if (HasAclFile)
+            engine.Server.TryWriteAclFile(engine.Settings.AclFile, engine.Definitions.GetUserLines());
+        else if (engine.Server.RewriteConfiguration() is { } error)
+            context.Log.Warning("The replaced passwords could not be removed from the disk; run CONFIG REWRITE. {0}", error);
+    }
+
+    /// <summary>The users were written to a file.</summary>
+    public void Saved()
+    {
+        if (Settings.ConfigFile is not null)
+            return;
+        try
+        {
+            _record.Write(Encoding.ASCII.GetBytes($"{MarkOf(Password)} {Passwords.SavedDefaultMark}"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WarnOfRecord(e);
+        }
+    }
+
+    /// <summary>Stops following the files.</summary>
+    public void Dispose() => _subscriptions.ForEach(subscription => subscription.Dispose());
+
+    private bool IsSavedPasswordOutdated()
+    {
+        if (Settings.ConfigFile is not null || !(HasAclFile || IsDefaultUserKept))
+            return false;
+        try
+        {
+            // A removed password opens nothing, and passwords that were edited since are the operator's.
+            if (Encoding.ASCII.GetString(_record.Read() ?? []).Split(' ') is [var configured, var saved])
+                return MarkOf(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WarnOfRecord(e);
+            return false;
+        }
+
+        // Earlier releases kept users without a record.
+        if (IsDefaultUserKept)
+            Saved();
+        return false;
+    }
+
+    private void WarnOfRecord(Exception problem) =>
+        context.Log.Warning("{0} cannot be used, so a changed {1} may not replace the saved passwords: {2}", _record.FilePath, Password, problem.Message);
+
+    private string MarkOf(string path) =>
+        Settings.SecretFileOf(path) is not null ? "file" : Settings.MarkOfDeclared(path) is var mark && mark != RewrittenSettings.MarkOf("") ? mark : "";
+
+    private void SetFromFile(string user, SecretPair passwords)
+    {
+        if (Passwords.SetFromFile(user, passwords))
+            context.Log.Info("A password of the user {0} is no longer accepted, because its password file does not have it", user);
+    }
+
+    private void Follow(RotatingSecret secret, Action<SecretPair> apply)
+    {
+        _subscriptions.Add(secret.Subscribe(_ => context.Later(0, () => apply(secret.Value))));
+        apply(secret.Value);
+    }
+}

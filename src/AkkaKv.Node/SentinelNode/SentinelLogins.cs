@@ -1,0 +1,54 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Decides between the configured and the remembered passwords with which a sentinel logs in at others.</summary>
+internal sealed class SentinelLogins(NodeSettings settings)
+{
+    /// <summary>The configured login at a master's nodes.</summary>
+    public ConfiguredLogin AtMaster(string name)
+    {
+        var declared = settings.Sentinel.Masters.FirstOrDefault(master => master.Name == name);
+        var master = declared ?? settings.Sentinel.MasterDefaults;
+        return new ConfiguredLogin(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password), IsOnlyDefault: declared is null && !settings.HasShards);
+    }
+
+    /// <summary>The login at Redis Sentinels. Like Redis, a sentinel uses its own password if no other is given.</summary>
+    public Credentials AtPeers(SentinelOptions options)
+    {
+        if (options.SentinelPassword.Length > 0)
+            return new Credentials(options.SentinelUser, new SecretPair(options.SentinelPassword));
+        return settings.IsFromFile(settings.Sentinel.PeerPassword) ? new Credentials(options.SentinelUser, settings.Sentinel.PeerPassword.Value) : new Credentials("", settings.Sentinel.Password.Value);
+    }
+
+    /// <summary>The configured <c>sentinel-pass</c>. Options are written to the state file, so a password from a file is not among them.</summary>
+    public string PeerOption => settings.IsFromFile(settings.Sentinel.PeerPassword) ? "" : settings.Sentinel.PeerPassword.Current;
+
+    /// <summary>The state with the configured passwords in the place of outdated ones.</summary>
+    public SentinelState Refresh(SentinelState state, ILog log)
+    {
+        var mark = PasswordMark.Of(settings.Sentinel.PeerPassword.Current);
+        var isChanged = state.PeerPasswordMark is { } known ? mark.Length > 0 && mark != known : settings.IsFromFile(settings.Sentinel.PeerPassword);
+        if (isChanged && state.Options is { } options && options.SentinelPassword != PeerOption)
+        {
+            log.Info("akkakv.sentinel.peer-password was changed in the configuration, and replaces the remembered one");
+            state = state with { Options = options with { SentinelPassword = PeerOption } };
+        }
+
+        return state with { PeerPasswordMark = mark, Masters = [.. state.Masters.Select(master => Refresh(master, log))] };
+    }
+
+    private MasterState Refresh(MasterState master, ILog log)
+    {
+        if (master.RunTimeSettings is not { } remembered)
+            return master;
+        var current = AtMaster(master.Name).ApplyTo(remembered);
+        if (!remembered.IsPasswordFromFile && current.AuthPassword != remembered.AuthPassword)
+            log.Info("The password for the master {0} was changed in the configuration, and replaces the remembered one", master.Name);
+        return master with { RunTimeSettings = current };
+    }
+}

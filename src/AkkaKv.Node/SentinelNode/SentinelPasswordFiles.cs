@@ -1,0 +1,46 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Applies a sentinel's password files to its port and to its logins at others. Connections that are logged in stay.</summary>
+internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, ITurnScheduler turns, ILog log) : IDisposable
+{
+    private readonly List<IDisposable> _subscriptions = [];
+
+    /// <summary>Applies them now, and after each change.</summary>
+    public void Start(NodeSettings settings, PortAccess port)
+    {
+        var sentinel = settings.Sentinel;
+        var users = sentinel.UserPasswords.ToDictionary();
+        if (settings.IsFromFile(sentinel.Password))
+            users.TryAdd("default", sentinel.Password);
+        foreach (var (user, secret) in users)
+        {
+            OnChange(secret, () => port.SetFromFile(user, secret.Value));
+            port.SetFromFile(user, secret.Value);
+        }
+
+        RotatingSecret[] outgoing = [sentinel.Password, sentinel.PeerPassword, sentinel.MasterDefaults.Password, .. sentinel.Masters.Select(master => master.Password)];
+        foreach (var secret in outgoing.Where(settings.IsFromFile).Distinct())
+            OnChange(secret, RefreshLogins);
+    }
+
+    /// <summary>Stops following the files.</summary>
+    public void Dispose() => _subscriptions.ForEach(subscription => subscription.Dispose());
+
+    private void OnChange(RotatingSecret secret, Action apply) => _subscriptions.Add(secret.Subscribe(_ => turns.Post(apply)));
+
+    private void RefreshLogins()
+    {
+        // No write is needed now, because a start comes to the same result.
+        journal.Change(profile.Logins.Refresh(journal.State, log));
+        if (journal.State.Options is { } options)
+            profile.Options = profile.Options with { SentinelPassword = options.SentinelPassword };
+        masters.TellAll(new IdentityChanged(profile.Identity));
+        foreach (var master in masters.Masters)
+            masters.Find(master.Name)?.Post(profile.Logins.AtMaster(master.Name));
+    }
+}

@@ -1,0 +1,33 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>What the configuration says now about the login at a master's nodes. A password from SENTINEL SET holds only until the configured one changes.</summary>
+/// <param name="User">Null for the default user.</param>
+/// <param name="Passwords">The configured passwords.</param>
+/// <param name="IsFromFile">Whether they come from a file.</param>
+/// <param name="IsOnlyDefault">The master was added by SENTINEL MONITOR, so a password that was set for it has nothing to do with the configuration.</param>
+public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool IsFromFile, bool IsOnlyDefault) : SentinelInput
+{
+    /// <summary>A master's settings with the login that holds.</summary>
+    public MasterSettings ApplyTo(MasterSettings master)
+    {
+        var (mark, usedMark) = (PasswordMark.Of(Passwords.Current), PasswordMark.Of(master.AuthPassword));
+        var wasSetByCommand = !master.IsPasswordFromFile && usedMark != master.ConfiguredPasswordMark && usedMark != mark;
+        if (wasSetByCommand && (IsOnlyDefault || !Passwords.IsSet || mark == master.ConfiguredPasswordMark))
+            return master;
+
+        // The state of an earlier release does not tell which of the two is newer.
+        if (wasSetByCommand && master is { ConfiguredPasswordMark: null, AuthPassword: not null } && !IsFromFile)
+            return master with { FallbackPassword = Passwords.Current };
+        return master with
+        {
+            AuthUser = mark == master.ConfiguredPasswordMark || mark == usedMark ? master.AuthUser : User ?? master.AuthUser,
+            AuthPassword = Passwords.IsSet ? Passwords.Current : null,
+            FallbackPassword = Passwords.Previous,
+            IsPasswordFromFile = IsFromFile,
+            ConfiguredPasswordMark = mark,
+        };
+    }
+}
