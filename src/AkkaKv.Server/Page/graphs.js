@@ -19,19 +19,21 @@ export const graphs = ({ totals }) => make('div', { id: 'graphs' },
   graph('requests_per_second', totals), graph('latency_us', totals), graph('memory_bytes', totals), graph('keys', totals));
 
 function graph(field, totals) {
-  const { name, format } = measures[field];
+  const { name, format, limit } = measures[field];
   const runs = unbrokenRuns(field);
   const peak = Math.max(...runs.flat().map(sample => sample[field]));
+  const top = Math.max(peak, totals[limit] || peak * 1.25) || 1;
   const now = samples.at(-1).at;
   const spanMs = Math.max(spanMinMs, now - samples[0].at);
   const x = sample => (100 - 100 * (now - sample.at) / spanMs).toFixed(2);
-  const y = sample => (100 - 90 * sample[field] / (peak || 1)).toFixed(2);
+  const y = sample => (100 - 100 * sample[field] / top).toFixed(2);
   // "h0" makes a dot of a single sample.
   const line = run => `M${run.map(sample => `${x(sample)} ${y(sample)}`).join('L')}h0`;
   return make('section', { class: 'card graph', 'aria-label': name },
     make('h2', {}, name),
     make('p', { class: 'value' }, field === 'memory_bytes' ? memory(totals) : format(totals[field])),
     make('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', 'aria-hidden': 'true' },
+      totals[limit] > 0 && make('path', { class: 'limit', d: `M0 ${y({ [field]: totals[limit] })}H100` }),
       make('path', { class: 'area', d: runs.map(run => `${line(run)}V100H${x(run[0])}z`).join('') }),
       make('path', { class: 'line', d: runs.map(line).join('') })),
     make('p', { class: 'axis' }, quiet(`last ${duration(spanMs / 1000)}`), quiet(`peak ${format(peak)}`)));

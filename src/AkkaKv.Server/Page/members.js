@@ -8,7 +8,7 @@ export function members({ zones, sentinels, spares }, view) {
   const troubledFirst = [...zones].sort((a, b) => isTroubled(b) - isTroubled(a));
   const answering = sentinels.filter(sentinel => sentinel.state === 'ok').length;
   return make('div', { id: 'members' },
-    list('zones', 'Zones', troubledFirst.map(zoneRow)),
+    list('zones', 'Zones', troubledFirst.map(zone => zoneRow(zone, zones))),
     list('sentinels', 'Sentinels', sentinels.map(sentinelRow), `${answering} of ${sentinels.length} answer`),
     list('spares', 'Spare nodes', spares.map(spare => row(null, spare.address, [spare.zone]))));
 }
@@ -19,12 +19,13 @@ const row = (health, name, facts, remark) => make('li', { class: 'marked', 'data
   health && mark(health),
   make('div', {}, address(name), make('p', { class: 'quiet' }, facts.filter(Boolean).join(' · ')), remark && make('p', {}, remark)));
 
-function zoneHealth(zone) {
+function zoneHealth(zone, zones) {
   if (zone.nodes_down > 0) return zone.nodes_down === zone.nodes ? 'down' : 'degraded';
-  return isTroubled(zone) ? 'warning' : 'healthy';
+  if (!isTroubled(zone)) return 'healthy';
+  return zones.length > 1 ? 'degraded' : 'warning';
 }
 
-const zoneRow = zone => row(zoneHealth(zone), zone.name,
+const zoneRow = (zone, zones) => row(zoneHealth(zone, zones), zone.name,
   [count(zone.nodes, 'node') + (zone.nodes_down ? `, ${zone.nodes_down} down` : ''), count(zone.masters, 'master'), count(zone.sentinels, 'sentinel')],
   zone.stops_shards.length > 0 && `Its loss would stop ${some(zone.stops_shards, 3)}.`);
 

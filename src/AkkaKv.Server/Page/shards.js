@@ -34,15 +34,16 @@ const largeTiles = (list, view) => tiles('large', list, view, shard => [
   figures(measured(shard)),
 ]);
 
-/** One number for each shard, with a bar that makes the outliers stand out. */
+/** One number for each shard, with a bar of its share of the limit or, without one, of the largest shard's. */
 function smallTiles(list, view) {
+  const { format, limit } = measures[view.measure];
   const largest = Math.max(1, ...list.map(shard => shard[view.measure] ?? 0));
   return [
     make('div', { id: 'measures', role: 'radiogroup', 'aria-label': 'Compare by' },
       Object.entries(measures).map(([field, { name }]) => make('label', {}, radio('measure', field, view), name))),
     tiles('small', list, view, shard => [
-      quiet(measures[view.measure].format(shard[view.measure])),
-      make('i', { class: 'meter', style: `--filled: ${100 * (shard[view.measure] ?? 0) / largest}%` }),
+      quiet(format(shard[view.measure])),
+      make('i', { class: 'meter', style: `--filled: ${100 * (shard[view.measure] ?? 0) / (shard[limit] || largest)}%` }),
     ]),
   ];
 }

@@ -10,7 +10,8 @@ export const isVerdict = health => health in titles;
 
 export const masthead = status => make('header', { id: 'masthead' },
   make('b', {}, 'AkkaKv'), quiet(status?.version),
-  make('nav', {}, status && quiet(`Seen by ${status.node}`), make('a', { href: 'status' }, 'JSON'), make('a', { href: 'metrics' }, 'Metrics')));
+  make('p', { class: 'quiet' }, status && `Seen by ${status.node}`),
+  make('nav', {}, make('a', { href: 'status' }, 'JSON'), make('a', { href: 'metrics' }, 'Metrics')));
 
 export function verdict(status, view) {
   const [health, title, summary] = view.silence

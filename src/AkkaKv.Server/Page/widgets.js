@@ -18,7 +18,7 @@ export const healthOfState = { ok: 'healthy', syncing: 'degraded', down: 'down' 
 /** The numbers that the cluster and each shard have, by their fields in the status document. */
 export const measures = {
   keys: { name: 'Keys', format: number },
-  memory_bytes: { name: 'Memory', format: bytes },
+  memory_bytes: { name: 'Memory', format: bytes, limit: 'max_memory_bytes' },
   requests_per_second: { name: 'Requests/s', format: number },
   latency_us: { name: 'Latency', format: microseconds },
 };
@@ -43,7 +43,7 @@ export const memory = usage => [bytes(usage.memory_bytes), usage.max_memory_byte
 
 /** Hosts of a cluster share a long domain, so it is dimmed and may be cut off. Copying still gives the whole address. */
 export function address(text) {
-  const [, host, domain, port] = /^([a-z][^.:]*)(\.[^:]+)(.*)$/i.exec(text) ?? [];
+  const [, host, domain, port] = /^([a-z][^.:]*)(\.[^:]{20,})(.*)$/i.exec(text) ?? [];
   return make('span', { class: 'address', title: text }, host ? [host, make('span', { class: 'domain' }, domain), port] : text);
 }
 
