@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Routing.Forwarding;
 
 namespace AkkaKv.Routing;
@@ -5,14 +6,14 @@ namespace AkkaKv.Routing;
 /// <summary>What all loops of one router share. Safe from any thread.</summary>
 /// <param name="limits">The router's limits.</param>
 /// <param name="secret">The cluster's secret; empty if the router has none.</param>
-public sealed class RouterCommon(RouterLimits limits, string secret)
+public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
 {
     private long _heldBytes;
     private int _resubscribing;
 
     internal RouterLimits Limits => limits;
 
-    internal string Secret => secret;
+    internal SecretPair Secret => secret.Value;
 
     internal RouterScripts Scripts { get; } = new();
 

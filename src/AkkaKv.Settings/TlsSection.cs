@@ -8,6 +8,8 @@ internal static class TlsSection
 {
     internal static TlsSettings Read(SettingsReader reader) => new TlsSettings().With(reader) with
     {
+        KeyPasswordSource = SourceOf(reader, Setting.TlsKeyPassword),
+        ClientKeyPasswordSource = SourceOf(reader, Setting.TlsClientKeyPassword),
         VerifyNames = reader.Switch("akkakv.tls.verify-names"),
         HandshakeTimeout = reader.Duration("akkakv.tls.handshake-timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10)),
     };
@@ -41,4 +43,7 @@ internal static class TlsSection
         else if (link is not null && !tls.TrustsSomebody)
             reader.Report("akkakv.tls.ca-file", $"expected a file, or a directory in akkakv.tls.ca-dir, because {link} is on");
     }
+
+    private static KeyPasswordSource? SourceOf(SettingsReader reader, Setting<string> password) =>
+        reader.Secrets.Files.FirstOrDefault(file => file.Setting == password.Path) is { } found ? new KeyPasswordSource(found.Secret, found.Secret.Current) : null;
 }

@@ -26,10 +26,11 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
     {
         var cluster = settings.Cluster;
         var config = ActorSystemConfiguration.Clustered(settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []]);
+        var rotating = settings.SecretFileOf("akkakv.cluster.secret") is not null || cluster.Secret.Value.Accepted.Count > 1 ? cluster.Secret : null;
 
         // With a setup Akka looks for an app.config although it has been given its settings, which takes a tenth of the start time.
-        return ForwardLog(PortOpening.OpenClusterPort(cluster, () => cluster.Tls
-            ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls)))
+        return ForwardLog(PortOpening.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null
+            ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls, rotating)))
             : ActorSystem.Create(cluster.Name, config)));
     }
 

@@ -7,6 +7,7 @@ using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node;
+using AkkaKv.Node.Certificates;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
@@ -36,6 +37,9 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>Reloads the certificates, once the actors have started.</summary>
+    public CertificateReloader? Certificates { get; private set; }
 
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
@@ -83,6 +87,8 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         void Finish()
         {
             Secrets = new SecretReloader(_settings.SecretFiles, context.Files, Log);
+            Certificates = new CertificateReloader(tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
+            Certificates.Start();
             AreStarted = true;
             listening();
         }
@@ -137,6 +143,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
     /// <inheritdoc/>
     public void Terminate(Action terminated)
     {
+        Certificates?.Dispose();
         context.Files.Dispose();
         if (_system is not { } system)
             terminated();
@@ -176,7 +183,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         }
 
         var maxClients = OpenFileLimit.FitAtStart(context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
-        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret.Current), "router");
+        Router = Local.ActorOf(RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
 

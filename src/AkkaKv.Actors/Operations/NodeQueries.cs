@@ -16,7 +16,7 @@ public sealed class NodeQueries(RunningNode node)
         if (node.Actors is not { AreStarted: true } actors)
             return new NodeReport { Silent = node.Settings.Roles };
         var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
-        return report with { IsStopping = node.State > NodeState.Serving, HasSecretReloadFailed = actors.Secrets is { HasFailed: true } };
+        return report with { IsStopping = node.State > NodeState.Serving, HasSecretReloadFailed = actors.Secrets is { HasFailed: true }, Tls = actors.Certificates?.Describe() };
     }
 
     /// <summary>What the sentinels of its cluster see: a JSON object from each one that answers in time.</summary>

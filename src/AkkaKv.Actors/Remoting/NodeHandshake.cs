@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
@@ -9,9 +10,10 @@ namespace AkkaKv.Actors.Remoting;
 /// the caller proves first: who just calls learns nothing that it could try secrets on.
 /// </summary>
 /// <remarks>Without TLS the connection is not protected after that: who can change packets on the network can change messages.</remarks>
-/// <param name="secret">The cluster's secret.</param>
+/// <param name="secret">The secret that this node calls with.</param>
 /// <param name="self">This node's address, as the others call it.</param>
-internal sealed class NodeHandshake(string secret, string self)
+/// <param name="previousSecret">Another one that it accepts from callers, and then answers with; empty: none.</param>
+internal sealed class NodeHandshake(string secret, string self, string previousSecret = "")
 {
     /// <summary>No frame of a handshake is longer; nobody gets more memory before it has proved itself.</summary>
     public const int FrameLengthMax = 2048;
@@ -20,7 +22,7 @@ internal sealed class NodeHandshake(string secret, string self)
     private const int NonceLength = 32;
     private const int AddressLengthMax = 512;
 
-    private readonly byte[] _secret = Encoding.UTF8.GetBytes(secret);
+    private readonly SecretPair _secret = new(secret, previousSecret);
 
     /// <summary>The first byte of a frame.</summary>
     private enum Kind : byte
@@ -46,9 +48,9 @@ internal sealed class NodeHandshake(string secret, string self)
         var hello = EncodeHello(self, called, RandomNumberGenerator.GetBytes(NonceLength));
         await Frames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
         var challenge = await ReadAsync(stream, Kind.Challenge, cancellation).ConfigureAwait(false);
-        await Frames.WriteAsync(stream, Prove(Kind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
+        await Frames.WriteAsync(stream, Prove(_secret.Current, Kind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
         var welcome = await ReadAsync(stream, Kind.Welcome, cancellation).ConfigureAwait(false);
-        if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(Kind.Welcome, hello, challenge)))
+        if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, Kind.Welcome, hello, challenge)))
             throw new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
     }
 
@@ -73,9 +75,9 @@ internal sealed class NodeHandshake(string secret, string self)
             byte[] challenge = [(byte)Kind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength)];
             await Frames.WriteAsync(stream, challenge, cancellation).ConfigureAwait(false);
             var proof = await ReadAsync(stream, Kind.Proof, cancellation).ConfigureAwait(false);
-            if (CryptographicOperations.FixedTimeEquals(proof, Prove(Kind.Proof, hello, challenge)))
+            if (_secret.Accepted.FirstOrDefault(known => CryptographicOperations.FixedTimeEquals(proof, Prove(known, Kind.Proof, hello, challenge))) is { } shared)
             {
-                await Frames.WriteAsync(stream, Prove(Kind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
+                await Frames.WriteAsync(stream, Prove(shared, Kind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
                 return caller;
             }
             objection = new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
@@ -127,9 +129,9 @@ internal sealed class NodeHandshake(string secret, string self)
         return frame[0] == (byte)expected ? frame : throw new InvalidDataException("it does not speak the nodes' protocol");
     }
 
-    private byte[] Prove(Kind side, ReadOnlySpan<byte> hello, ReadOnlySpan<byte> challenge)
+    private static byte[] Prove(string secret, Kind side, ReadOnlySpan<byte> hello, ReadOnlySpan<byte> challenge)
     {
-        using var proof = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _secret);
+        using var proof = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret));
         proof.AppendData([(byte)side, (byte)hello.Length, (byte)(hello.Length >> 8)]);
         proof.AppendData(hello);
         proof.AppendData(challenge);

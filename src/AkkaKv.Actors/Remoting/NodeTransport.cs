@@ -10,6 +10,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
@@ -20,6 +21,7 @@ namespace AkkaKv.Actors.Remoting;
 /// <remarks>
 /// Akka makes it from the section <c>akka.remote.dot-netty.tcp</c>, whose names it keeps: hostname, port, public-hostname, public-port, enable-ssl,
 /// maximum-frame-size, connection-timeout.
+/// The secret is checked when a link opens. An open link outlives it: after a rotation by files every link dates from the old secret, and closing them all would lose votes and lease renewals.
 /// </remarks>
 public sealed class NodeTransport : Transport
 {
@@ -35,7 +37,7 @@ public sealed class NodeTransport : Transport
     private readonly ILoggingAdapter _log;
     private readonly TimeSpan _handshakeTimeout;
     private readonly TimeSpan _flushTimeout;
-    private readonly string _secret;
+    private readonly RotatingSecret _secret;
     private readonly TlsContext? _tls;
     private IReadOnlyList<TcpAcceptor> _acceptors = [];
     private Address _local = Address.AllSystems;
@@ -49,15 +51,16 @@ public sealed class NodeTransport : Transport
         System = system;
         Config = config;
         _log = new ActorLog(system.EventStream, nameof(NodeTransport), typeof(NodeTransport));
-        _tls = config.GetBoolean("enable-ssl") ? system.Settings.Setup.Get<NodeTransportSetup>().Value.Tls : null;
+        var setup = system.Settings.Setup.Get<NodeTransportSetup>();
+        _tls = config.GetBoolean("enable-ssl") ? setup.Value.Tls : null;
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         if (MaximumPayloadBytes is < FrameLengthMin or > int.MaxValue / 4)
             throw new ConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size: {MaximumPayloadBytes} is not between {FrameLengthMin} bytes and 512 MB");
         _handshakeTimeout = config.GetTimeSpan("connection-timeout");
         _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
-        _secret = system.Settings.Config.GetString("akka.remote.secure-cookie", "");
-        if (_secret.Length == 0)
+        _secret = setup is { HasValue: true, Value.Secret: { } rotating } ? rotating : new RotatingSecret(system.Settings.Config.GetString("akka.remote.secure-cookie", ""));
+        if (!_secret.Value.IsSet)
             throw new ConfigurationException("akka.remote.secure-cookie: is empty");
     }
 
@@ -79,21 +82,14 @@ public sealed class NodeTransport : Transport
     /// <inheritdoc/>
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        Stream? stream = null;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_shutdown.Token);
         deadline.CancelAfter(_handshakeTimeout);
         try
         {
-            stream = new NetworkStream(await Connector.ConnectAsync(remoteAddress.Host, remoteAddress.Port!.Value, deadline.Token).ConfigureAwait(false), ownsSocket: true);
-            if (_tls is not null)
-                stream = await NodeTls.ConnectAsync(stream, _tls, deadline.Token).ConfigureAwait(false);
-            await new NodeHandshake(_secret, _local.ToString()).CallAsync(stream, remoteAddress.ToString(), deadline.Token).ConfigureAwait(false);
-            return Open(remoteAddress, stream);
+            return Open(remoteAddress, await CallWithEitherSecretAsync(remoteAddress, deadline.Token).ConfigureAwait(false));
         }
         catch (Exception e) when (IsExpected(e))
         {
-            if (stream is not null)
-                await stream.DisposeAsync().ConfigureAwait(false);
             // Of this exception alone Akka knows that it is no defect.
             throw new InvalidAssociationException(Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
         }
@@ -127,6 +123,37 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
+    /// <summary>A handshake has room for one proof, also in earlier releases, so the previous secret needs a second connection. Akka sees one attempt, and does not gate the address.</summary>
+    private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
+    {
+        var secrets = _secret.Value.Accepted;
+        try
+        {
+            return await CallAsync(remote, secrets[0], cancellation).ConfigureAwait(false);
+        }
+        catch (NodeRefusedException refused) when (refused.Reason == RefusalReason.OtherSecret && secrets.Count > 1)
+        {
+            return await CallAsync(remote, secrets[1], cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Stream> CallAsync(Address remote, string secret, CancellationToken cancellation)
+    {
+        Stream stream = new NetworkStream(await Connector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
+        try
+        {
+            if (_tls is not null)
+                stream = await NodeTls.ConnectAsync(stream, _tls, cancellation).ConfigureAwait(false);
+            await new NodeHandshake(secret, _local.ToString()).CallAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
+            return stream;
+        }
+        catch
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
     private NodeAssociation Open(Address remote, Stream stream)
     {
         var association = new NodeAssociation(
@@ -153,7 +180,8 @@ public sealed class NodeTransport : Transport
                 if (refusal is not null)
                     objection = new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, $"it is no process of this cluster: {refusal}");
             }
-            var remote = Address.Parse(await new NodeHandshake(_secret, _local.ToString()).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
+            var (current, previous) = _secret.Value;
+            var remote = Address.Parse(await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
             var listener = await _listener.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
             listener.Notify(new InboundAssociation(Open(remote, stream)));
         }

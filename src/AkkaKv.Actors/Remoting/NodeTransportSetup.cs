@@ -1,12 +1,15 @@
 using Akka.Actor.Setup;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>What <see cref="NodeTransport"/> needs that no configuration can hold.</summary>
-/// <param name="tls">The certificates of the process.</param>
-internal sealed class NodeTransportSetup(TlsContext tls) : Setup
+internal sealed class NodeTransportSetup(TlsContext tls, RotatingSecret? secret) : Setup
 {
     /// <summary>The certificates of the process.</summary>
     public TlsContext Tls => tls;
+
+    /// <summary>The cluster's secret if it can rotate; null: it is <c>akka.remote.secure-cookie</c>.</summary>
+    public RotatingSecret? Secret => secret;
 }

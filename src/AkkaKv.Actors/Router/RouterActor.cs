@@ -8,6 +8,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Router;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -27,7 +28,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="hasShards">Whether several masters share the keys; the cluster tells the node which.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
-    public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, string secret)
+    public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
     {
         _masterName = settings.MasterName;
         _router = new RouterCore(settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog());
@@ -49,7 +50,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private protected override bool OutlivesDefects => true;
 
     /// <summary>How to make one; see the constructor.</summary>
-    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, string secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
+    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
 
     /// <inheritdoc/>
     protected override void PreStart()

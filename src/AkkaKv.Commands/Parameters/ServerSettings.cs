@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Parameters;
 
@@ -237,7 +238,7 @@ public sealed class ServerSettings : ISettingValues
     public bool AllowsDeniedInScripts { get; set; }
 
     /// <summary>The secret by which routers prove themselves; empty: none can. No command shows it.</summary>
-    public string ClusterSecret { get; init; } = "";
+    public RotatingSecret ClusterSecret { get; init; } = new(SecretPair.None);
 
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)

@@ -66,7 +66,7 @@ public static class Setting
     public static readonly Setting<string> TlsCiphers = Row("tls-ciphers", AnyText, "", "akkakv.tls.ciphers");
     public static readonly Setting<string> TlsCipherSuites = Row("tls-ciphersuites", AnyText, "", "akkakv.tls.ciphersuites");
     public static readonly Setting<bool> TlsSessionCaching = Row("tls-session-caching", YesNo, true, "akkakv.tls.session-caching");
-    public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Whole(0), 0);
+    public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Whole(0), 0, traits: NoEffect);
 
     // Data.
     public static readonly Setting<int> Databases =

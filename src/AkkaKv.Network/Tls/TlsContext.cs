@@ -13,24 +13,41 @@ public sealed class TlsContext
     /// <summary>The purpose "TLS server" of a certificate.</summary>
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
+    private readonly Lock _changing = new();
     private volatile State _state;
 
     /// <summary>Loads what the settings name.</summary>
     /// <exception cref="TlsFailure">It cannot be loaded.</exception>
-    public TlsContext(TlsSettings settings) => _state = Load(settings);
+    public TlsContext(TlsSettings settings) => _state = LoadFromDisk(settings);
 
     /// <summary>What is in force.</summary>
     public TlsSettings Settings => _state.Settings;
+
+    /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
+    public bool HasPipe => _state.HasPipe;
 
     /// <summary>The certificate that clients see, the separate one for outgoing links, and the authority that expires first; null where there is none.</summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) Certificates
     {
         get
         {
-            var (server, client, authorities) = _state.Credentials;
-            return (server?.TargetCertificate, client == server ? null : client?.TargetCertificate, authorities.MinBy(authority => authority.NotAfter));
+            var (server, client, authorities, _) = _state.Credentials;
+            return (server?.TargetCertificate, client == server ? null : client?.TargetCertificate, Earliest(authorities));
         }
     }
+
+    /// <summary>As <see cref="Certificates"/>, but with an intermediate certificate where that expires earlier.</summary>
+    public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) FirstToExpire
+    {
+        get
+        {
+            var credentials = _state.Credentials;
+            return (Earliest(credentials.ServerChain), Earliest(credentials.ClientChain), Earliest(credentials.Authorities));
+        }
+    }
+
+    /// <summary>Raised after a <see cref="Change"/>, on its thread.</summary>
+    public event Action? SettingsChanged;
 
     /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
     public event Action<string>? HandshakeFailed;
@@ -39,10 +56,44 @@ public sealed class TlsContext
     /// <exception cref="TlsFailure">It cannot be loaded.</exception>
     public void Change(TlsSettings settings)
     {
-        var state = Load(settings);
-        if (_state.Server is not null && state.Server is null)
-            throw new TlsFailure("cert-file", "the TLS port needs a certificate");
-        _state = state;
+        lock (_changing)
+        {
+            var state = LoadFromDisk(settings);
+            if (_state.Server is not null && state.Server is null)
+                throw new TlsFailure("cert-file", "the TLS port needs a certificate");
+            TlsReplacement.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
+            _state = state;
+        }
+
+        SettingsChanged?.Invoke();
+    }
+
+    /// <summary>Takes new contents of the same files. Returns false if they hold the same certificates, or a <see cref="Change"/> has come since they were read.</summary>
+    /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
+    /// <param name="files">The contents.</param>
+    /// <param name="now">New certificates must be valid then.</param>
+    /// <exception cref="TlsFailure">They cannot be used; everything stays as it was.</exception>
+    public bool Reload(TlsSettings readFor, TlsFiles files, DateTimeOffset now)
+    {
+        lock (_changing)
+        {
+            if (!ReferenceEquals(readFor, _state.Settings))
+                return false;
+            var state = Load(readFor, files);
+            if (!TlsReplacement.Check(_state.Credentials, state.Credentials, readFor, now))
+                return false;
+            _state = state;
+            return true;
+        }
+    }
+
+    /// <summary>Whether a process with the same authorities would accept this one's certificate.</summary>
+    public bool TrustsOwnCertificate()
+    {
+        var credentials = _state.Credentials;
+        using var chain = new X509Chain { ChainPolicy = TrustOnly(credentials.Authorities) };
+        chain.ChainPolicy.ExtraStore.AddRange(credentials.ServerChain);
+        return credentials.Server is { } own && chain.Build(own.TargetCertificate);
     }
 
     /// <summary>Raises <see cref="HandshakeFailed"/>.</summary>
@@ -111,11 +162,27 @@ public sealed class TlsContext
         return chain.Build(certificate) ? null : Explain(chain);
     }
 
-    private static State Load(TlsSettings settings)
+    private static X509Certificate2? Earliest(IEnumerable<X509Certificate2> certificates) => certificates.MinBy(certificate => certificate.NotAfter);
+
+    private static State LoadFromDisk(TlsSettings settings)
+    {
+        var hasPipe = false;
+        var state = Load(settings, new TlsFiles(Read, Directory.EnumerateFiles));
+        return state with { HasPipe = hasPipe };
+
+        string Read(string path)
+        {
+            using var file = File.OpenText(path);
+            hasPipe |= !file.BaseStream.CanSeek;
+            return file.ReadToEnd();
+        }
+    }
+
+    private static State Load(TlsSettings settings, TlsFiles files)
     {
         var versions = TlsProtocols.Versions(settings.Protocols);
         var suites = TlsProtocols.Suites(settings.Ciphers, settings.CipherSuites);
-        var credentials = TlsCredentials.Load(settings);
+        var credentials = new CredentialLoader(settings, files).Load();
         if (credentials.Server is null)
             return new State(settings, credentials, suites, null);
         if (settings.AuthClients != TlsClientAuth.No && credentials.Authorities.Count == 0)
@@ -172,5 +239,5 @@ public sealed class TlsContext
     private static string Explain(X509Chain? chain) =>
         $"the certificate is not trusted: {string.Join(' ', chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct() ?? [])}";
 
-    private sealed record State(TlsSettings Settings, TlsCredentials Credentials, CipherSuitesPolicy? Suites, SslServerAuthenticationOptions? Server);
+    private sealed record State(TlsSettings Settings, TlsCredentials Credentials, CipherSuitesPolicy? Suites, SslServerAuthenticationOptions? Server, bool HasPipe = false);
 }

@@ -25,6 +25,9 @@ public sealed record TlsSettings
     /// <summary>The password of an encrypted key; empty: none.</summary>
     public string KeyPassword { get; init; } = "";
 
+    /// <summary>Set if <see cref="KeyPassword"/> comes from a file.</summary>
+    public KeyPasswordSource? KeyPasswordSource { get; init; }
+
     /// <summary>The certificate for outgoing links; empty: <see cref="CertFile"/>.</summary>
     public string ClientCertFile { get; init; } = "";
 
@@ -33,6 +36,9 @@ public sealed record TlsSettings
 
     /// <summary>The password of an encrypted key; empty: none.</summary>
     public string ClientKeyPassword { get; init; } = "";
+
+    /// <summary>Set if <see cref="ClientKeyPassword"/> comes from a file.</summary>
+    public KeyPasswordSource? ClientKeyPasswordSource { get; init; }
 
     /// <summary>The certificates of the authorities that are trusted; empty: none but those of <see cref="CaDir"/>.</summary>
     public string CaFile { get; init; } = "";
@@ -63,6 +69,9 @@ public sealed record TlsSettings
 
     /// <summary>How long a client may take for the handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The files that are named, without those in <see cref="CaDir"/>.</summary>
+    public IEnumerable<string> Files => new[] { CertFile, KeyFile, ClientCertFile, ClientKeyFile, CaFile }.Where(file => file.Length > 0);
 
     /// <summary>Whether there are authorities to trust.</summary>
     public bool TrustsSomebody => CaFile.Length > 0 || CaDir.Length > 0;

@@ -11,7 +11,7 @@ public static class EngineConfiguration
     public static ServerSettings Of(NodeSettings settings)
     {
         var gateway = settings.Gateway;
-        var engine = new ServerSettings { UserLines = gateway.UserLines, Commands = gateway.Commands, ClusterSecret = settings.Cluster.Secret.Current };
+        var engine = new ServerSettings { UserLines = gateway.UserLines, Commands = gateway.Commands, ClusterSecret = settings.Cluster.Secret };
         settings.Values.CopyTo(engine);
         if (engine.AclFile.Length > 0 && settings.ConfigFile is null)
             engine.AclFile = Path.GetFullPath(engine.AclFile);

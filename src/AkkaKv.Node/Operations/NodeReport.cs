@@ -17,6 +17,9 @@ public sealed record NodeReport
     /// <summary>Whether the node has been told to stop.</summary>
     public bool IsStopping { get; init; }
 
+    /// <summary>Its certificates; null without any.</summary>
+    public TlsReport? Tls { get; init; }
+
     /// <summary>The role data; null if the node does not have it, or it is silent.</summary>
     public DataNodeReport? Data { get; init; }
 

@@ -4,6 +4,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing;
 using AkkaKv.Settings;
@@ -36,7 +37,7 @@ internal sealed class RouterCore
     /// <param name="machine">Its machine.</param>
     /// <param name="self">Its actor, which receives <see cref="TicksWanted"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">Its log.</param>
-    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, string secret, Machine machine, IMailbox self, ILog log)
+    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
         _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Routing.Requests;
 
@@ -74,6 +75,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     /// <summary>The client's address, the router's, and the client's age in ms. Empty addresses mark a shared connection.</summary>
     protected virtual string[] Origin => ["", "", "0"];
+
+    protected virtual bool OffersProof => !shard.RejectsProof;
 
     /// <summary>Begins to connect.</summary>
     public void Open(IRouterSocket? beside = null)
@@ -152,10 +155,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         (Socket, State) = (socket, ConnectionState.Greeting);
-        var offersProof = Loop.Common.Secret.Length > 0 && !shard.RejectsProof;
+        var offersProof = Loop.Common.Secret.IsSet && OffersProof;
         Ask(Words.Routed(Words.Number(Id)).View, reply => OnNamed(reply, offersProof));
         if (offersProof)
-            Ask(Words.Routed("CHALLENGE").View, OnChallenge);
+            Prove(Loop.Common.Secret);
     }
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -310,16 +313,39 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
-    private void OnChallenge(RespValue challenge)
+    private void Prove(SecretPair secret) => Ask(Words.Routed("CHALLENGE").View, challenge => OnChallenge(challenge, secret));
+
+    private void OnChallenge(RespValue challenge, SecretPair secret)
     {
+        RunId = challenge.IsError ? null : "";
         if (!challenge.IsError)
         {
+            var trust = Words.Routed(["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), Words.Number(Id), .. Origin]);
+            if (secret.Previous.Length > 0)
+            {
+                Ask(trust.View, reply => OnFirstProofAnswered(reply, secret.Previous));
+                return;
+            }
+
             // The introduction follows at once. If the proof fails, so does all of it, and the connection is closed.
-            RunId = "";
-            Ask(Words.Routed(["TRUST", Commands.Sessions.RouterProof.Of(Loop.Common.Secret, challenge.Text), Words.Number(Id), .. Origin]).View, OnProofAnswered);
+            Ask(trust.View, OnProofAnswered);
         }
 
         BeginIntroduction();
+    }
+
+    /// <summary>During a rotation the introduction waits for this reply, so that the same connection can go on with the previous secret.</summary>
+    private void OnFirstProofAnswered(RespValue reply, string previous)
+    {
+        if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))
+        {
+            Prove(new SecretPair(previous));
+            return;
+        }
+
+        OnProofAnswered(reply);
+        if (State != ConnectionState.Closed)
+            BeginIntroduction();
     }
 
     private void OnProofAnswered(RespValue reply)

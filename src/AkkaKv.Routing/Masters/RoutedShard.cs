@@ -20,6 +20,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The pause between attempts to connect grows to this while nobody waits.</summary>
     private const long ReconnectMaxMs = 500;
 
+    /// <summary>How often a master with another secret is asked again.</summary>
+    private const long ProofRetryMs = 5_000;
+
     private readonly HashSet<MasterConnection> _connections = [];
     private readonly Dictionary<(SharedIdentity Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
@@ -27,6 +30,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private bool _isUnreachable;
     private bool _hasRetired;
     private long _reconnectAtMs;
+    private long _proofRetryAtMs;
     private long _handoverUntilMs = long.MinValue;
     private long _resubscribeUntilMs = long.MinValue;
     private long? _unusedSinceMs;
@@ -118,7 +122,15 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         if (!RejectsProof)
             loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Clients share no connections to it");
-        RejectsProof = true;
+        (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
+    }
+
+    /// <summary>New connections are trusted again. Clients keep those that they have.</summary>
+    public void OnProofAccepted()
+    {
+        RejectsProof = false;
+        if (Control is { IsUsable: true, IsTrusted: false } control)
+            control.Close();
     }
 
     public void OnReached()
@@ -181,6 +193,12 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         if (hasClients && Control is { IsIdle: true } control)
             control.Report();
+        if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true } && !_connections.Any(connection => connection is ProofProbe))
+        {
+            _proofRetryAtMs = loop.NowMs + ProofRetryMs;
+            new ProofProbe(this, Control.Address).Open();
+        }
+
         foreach (var (key, connection) in _shared.Where(entry => entry.Value.IsObsolete).ToArray())
         {
             _shared.Remove(key);

@@ -61,7 +61,7 @@ internal sealed class BackupCommand
             using var port = metrics.Open(run);
             try
             {
-                await BackupJob.FollowAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
+                await BackupJob.FollowAsync(run.Loop, run.WatchCertificates(from.Read(run.Arguments)), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
             }
             catch (OperationCanceledException) when (run.Stop.IsCancellationRequested)
             {

@@ -43,7 +43,7 @@ internal sealed class CopyCommand
     private async Task<JobResult> CopyAsync(JobRun run)
     {
         var parsed = run.Arguments;
-        var (from, to) = (_from.Read(parsed), _to.Read(parsed));
+        var (from, to) = (run.WatchCertificates(_from.Read(parsed)), run.WatchCertificates(_to.Read(parsed)));
         var options = new CopyOptions
         {
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),

@@ -1,6 +1,10 @@
 using System.CommandLine;
 using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
 using AkkaKv.Node;
+using AkkaKv.Node.Certificates;
+using AkkaKv.Node.Operations;
+using AkkaKv.Node.Secrets;
 using AkkaKv.Platform;
 using AkkaKv.Server.CommandLine;
 
@@ -9,6 +13,11 @@ namespace AkkaKv.Server.Backups;
 /// <summary>One run of <c>backup</c>, <c>restore</c> or <c>copy</c> on the real machine: signals stop it, its progress is shown, and its failure becomes an exit code.</summary>
 internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress Progress, CancellationToken Stop)
 {
+    private readonly List<CertificateReloader> _certificates = [];
+
+    /// <summary>Polls the job's files until the process ends.</summary>
+    private readonly FileWatcher _files = new(Loop.Machine.Disk, Loop.Machine.Workers);
+
     /// <summary>Makes a job the command's action, and adds <c>--json</c>.</summary>
     /// <param name="command">The command.</param>
     /// <param name="interrupted">The message for a job that a signal has ended early.</param>
@@ -35,6 +44,18 @@ internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress 
         });
         return command;
     }
+
+    /// <summary>Has renewed certificates loaded for the job's later connections.</summary>
+    public ServerAccess WatchCertificates(ServerAccess access)
+    {
+        if (access.Tls is not { } tls)
+            return access;
+        _certificates.Add(new CertificateReloader(tls, [], _files, Loop.Machine, Loop.Log));
+        _certificates[^1].Start();
+        return access;
+    }
+
+    public IReadOnlyList<TlsReport?> DescribeCertificates() => _certificates.ConvertAll(reloader => reloader.Describe());
 
     private async Task<JobResult> WatchAsync(Func<JobRun, Task<JobResult>> job, JobOutput output, string interrupted)
     {

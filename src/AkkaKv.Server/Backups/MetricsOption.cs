@@ -48,6 +48,7 @@ internal sealed class MetricsOption
         var lagMs = Math.Max(0, run.Loop.Machine.Clock.UnixMs() - (untilMs ?? startedAtMs));
         metrics.Gauge($"{_prefix}_lag_seconds", "Age of the newest complete point, or of this process before the first one.", lagMs / 1000.0);
         metrics.Gauge($"{_prefix}_last_point_timestamp_seconds", "Unix time of the newest complete point; 0 before the first one.", (untilMs ?? 0) / 1000.0);
+        TlsMetrics.Write(run.DescribeCertificates(), metrics);
         return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics.ToString()));
     }
 }

@@ -15,6 +15,7 @@ internal static class NodeMetrics
         var text = new PrometheusText();
         text.Gauge("redis_up", "Whether this server answers", report.Silent == RoleSet.None ? 1 : 0);
         text.Gauge("akkakv_secret_reload_failed", "Whether a secret's file cannot be used, so that an older value is in force", report.HasSecretReloadFailed ? 1 : 0);
+        TlsMetrics.Write([report.Tls], text);
         if (report.Data is { } data)
         {
             var info = new InfoLines(data.Info);

@@ -120,8 +120,6 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             return false;
         if (parameter.Name == "aclfile" && directive.Words is not [""])
             settings.Miss(directive, "A sentinel has its users in its own file: put these lines there");
-        else if (parameter == Setting.TlsReloadSeconds && directive.Words is not ["0"])
-            settings.Note(directive, "A sentinel reads its certificates only when it starts: restart it after a renewal");
         else
             settings.LeaveOut(directive);
         return true;

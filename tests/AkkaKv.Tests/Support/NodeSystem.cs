@@ -6,6 +6,7 @@ using Akka.TestKit.Xunit2;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Support;
 
@@ -20,8 +21,9 @@ internal sealed class NodeSystem : TestKit
     /// <param name="tls">With TLS, by these certificates.</param>
     /// <param name="port">Where it listens; 0: anywhere.</param>
     /// <param name="name">The cluster's name.</param>
-    public NodeSystem(string secret = Secret, string settings = "", TlsSettings? tls = null, int port = 0, string name = "nodes")
-        : base(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(Configuration(secret, settings, tls, port)), new NodeTransportSetup(new TlsContext(tls ?? new TlsSettings()))), name)
+    /// <param name="rotating">Takes the place of the secret.</param>
+    public NodeSystem(string secret = Secret, string settings = "", TlsSettings? tls = null, int port = 0, string name = "nodes", RotatingSecret? rotating = null)
+        : base(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(Configuration(secret, settings, tls, port)), new NodeTransportSetup(new TlsContext(tls ?? new TlsSettings()), rotating)), name)
     {
         Address = ((ExtendedActorSystem)Sys).Provider.DefaultAddress;
     }

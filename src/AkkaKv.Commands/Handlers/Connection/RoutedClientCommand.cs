@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
@@ -65,7 +64,7 @@ internal static class RoutedClientCommand
 
     private static void Challenge(CommandContext context)
     {
-        if (context.Engine.Settings.ClusterSecret.Length == 0)
+        if (!context.Engine.Settings.ClusterSecret.Value.IsSet)
         {
             context.Reply.Error("ERR This node has no cluster secret"u8);
             return;
@@ -83,7 +82,7 @@ internal static class RoutedClientCommand
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
         string? challenge = session.RouterChallenge;
         session.RouterChallenge = null;
-        if (challenge is null || !CryptographicOperations.FixedTimeEquals(args[3], Encoding.ASCII.GetBytes(RouterProof.Of(engine.Settings.ClusterSecret, challenge))))
+        if (challenge is null || !RouterProof.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
         {
             context.Reply.Error("WRONGPASS The router has another cluster secret"u8);
             return;

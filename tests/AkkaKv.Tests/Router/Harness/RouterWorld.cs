@@ -33,13 +33,15 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     {
         (_hasSlots, _isTrusted) = (shards > 1, isTrusted);
         Map = SlotMap.Even([.. Enumerable.Range(0, shards).Select(index => $"shard{index}")]);
-        Loop = new RouterLoop(this, new RouterCommon(limits ?? new RouterLimits(), Secret), this, _hasSlots);
+        Loop = new RouterLoop(this, new RouterCommon(limits ?? new RouterLimits(), RouterSecret), this, _hasSlots);
         _masters.AddRange(Map.Shards.Select(shard => AddNode(shard, isTrusted)));
         TellMasters();
         TellRouter();
     }
 
     public RouterLoop Loop { get; }
+
+    public RotatingSecret RouterSecret { get; } = new(Secret);
 
     /// <summary>The present master of the first shard.</summary>
     public TestMaster Master => _masters[0];

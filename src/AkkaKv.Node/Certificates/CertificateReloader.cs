@@ -1,0 +1,110 @@
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Operations;
+using AkkaKv.Node.Secrets;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Certificates;
+
+/// <summary>Keeps a <see cref="TlsContext"/> equal to its files, which are taken all together or not at all, and has their expiry checked. Safe from any thread.</summary>
+/// <param name="tls">The certificates in use.</param>
+/// <param name="passwords">The files of the keys' passwords.</param>
+/// <param name="watcher">Polls the files.</param>
+/// <param name="machine">The clock, the disk and timers.</param>
+/// <param name="log">Gets a line for each reload and each new problem.</param>
+public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile> passwords, FileWatcher watcher, Machine machine, ILog log) : IDisposable
+{
+    private static readonly TimeSpan ExpiryCheckInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly CertificateExpiry _expiry = new(tls, log);
+    private volatile FileWatch? _watch;
+    private IDisposable? _timer;
+    private bool _isDisposed;
+
+    /// <summary>What the watcher's latest read was based on. Only its thread uses it.</summary>
+    private (TlsSettings Settings, string[] Directory) _listed = (tls.Settings, []);
+
+    /// <summary>Begins to watch now, or when CONFIG SET names the first file.</summary>
+    public void Start()
+    {
+        tls.SettingsChanged += Watch;
+        Watch();
+    }
+
+    /// <summary>Null while there are no certificates.</summary>
+    public TlsReport? Describe() => _expiry.Describe(machine.Clock.UtcNow) is { Count: > 0 } certificates ? new TlsReport(certificates, _watch?.Problem) : null;
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _watch?.Dispose();
+            _timer?.Dispose();
+        }
+    }
+
+    private void Watch()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed || tls.Certificates == default)
+                return;
+            _watch?.Dispose();
+            _watch = tls.HasPipe ? null : watcher.Watch("the TLS certificates", ListFiles, Apply, log);
+            if (_timer is null)
+                CheckExpiry();
+        }
+    }
+
+    private void CheckExpiry()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+                return;
+            _expiry.Warn(machine.Clock.UtcNow);
+            _timer = machine.Workers.RunAfter(ExpiryCheckInterval, CheckExpiry);
+        }
+    }
+
+    private string[] ListFiles()
+    {
+        var settings = tls.Settings;
+        _listed = (settings, settings.CaDir.Length > 0 ? machine.Disk.ListFiles(settings.CaDir) : []);
+        return [.. settings.Files, .. _listed.Directory, .. passwords.SelectMany(file => file.Paths)];
+    }
+
+    private string? Apply(FileContents contents)
+    {
+        foreach (var file in passwords)
+        {
+            if (file.TryRead(contents, out var password) is { } problem)
+                return problem;
+            file.Secret.Change(password);
+        }
+
+        try
+        {
+            var trustedItself = tls.TrustsOwnCertificate();
+            if (tls.Reload(_listed.Settings, new TlsFiles(contents.GetText, _ => _listed.Directory), machine.Clock.UtcNow))
+                LogReload(trustedItself);
+            return null;
+        }
+        catch (TlsFailure failure)
+        {
+            return failure.Message;
+        }
+    }
+
+    private void LogReload(bool trustedItself)
+    {
+        log.Info("Reloaded the TLS certificates: {0}", string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
+
+        // It is not refused: the authorities may be only for clients, and one that was removed must lose its trust.
+        if (trustedItself && !tls.TrustsOwnCertificate())
+            log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. Add its authority or its intermediate certificates", tls.Settings.CertFile);
+    }
+}

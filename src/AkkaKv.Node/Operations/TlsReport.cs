@@ -1,0 +1,16 @@
+namespace AkkaKv.Node.Operations;
+
+/// <summary>The certificates that a process has in use.</summary>
+/// <param name="Certificates">One of each kind that it has.</param>
+/// <param name="ReloadProblem">Why its files are not in use as they are now; null if they are.</param>
+public sealed record TlsReport(IReadOnlyList<CertificateReport> Certificates, string? ReloadProblem);
+
+/// <summary>The certificate of a chain or bundle that expires first.</summary>
+/// <param name="Kind">server, client or authority.</param>
+/// <param name="ExpiresAt">The end of its validity.</param>
+/// <param name="ExpiresSoon">Whether its renewal is overdue, or it has expired.</param>
+public sealed record CertificateReport(string Kind, DateTimeOffset ExpiresAt, bool ExpiresSoon)
+{
+    /// <summary>Whom it was issued to.</summary>
+    public string Subject { get; init; } = "";
+}
