@@ -1,3 +1,4 @@
+using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Operations;
@@ -5,13 +6,15 @@ namespace AkkaKv.Node.Operations;
 /// <summary>Whether a node can do its work now; whoever sends it clients wants to know.</summary>
 public static class NodeHealth
 {
-    /// <summary>Why the node is not ready, or null if it is. A sentinel is ready as soon as it answers.</summary>
+    /// <summary>Why the node is not ready, or null if it is. A rolling update stops the next node as soon as this one is ready.</summary>
     public static string? Problem(NodeReport report)
     {
         if (report.Silent != RoleSet.None)
             return "does not answer: it starts, or a script holds it up";
         if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
             return reason;
+        if (report is { Data: null, Router: null, Sentinel: { Slots: not null, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
+            return "hears too few of the other sentinels";
         if (report.Data is not { } data)
             return null;
         var info = new InfoLines(data.Info);
@@ -19,6 +22,7 @@ public static class NodeHealth
             : info["quorum_problem"] is { Length: > 0 } problem ? problem
             : info["quorum_serving"] == "0" ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
             : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"
+            : QuorumReport.TryRead(info["quorum_standing"]) is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name) ? "is catching up, and does not count in its quorum yet"
             : null;
     }
 
@@ -28,4 +32,6 @@ public static class NodeHealth
         : router.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown } ? $"no sentinel has said where the master {unknown} is"
         : !router.IsReady ? "has no connection to a master"
         : null;
+
+    private static bool LacksSentinels(MasterReport master) => master.Sentinels.Count(peer => !peer.IsDown) < master.Quorum;
 }
