@@ -76,6 +76,9 @@ public sealed record SentinelSettings
     /// <summary>The newest epoch that is known at the very first start.</summary>
     public int CurrentEpoch { get; init; }
 
+    /// <summary>Whether the sentinel notes, at its very first start, that the cluster is to be restored.</summary>
+    public bool AwaitsRestore { get; init; }
+
     /// <summary>The masters to watch from the start.</summary>
     public required IReadOnlyList<WatchedMasterSettings> Masters { get; init; }
 
@@ -106,6 +109,7 @@ public sealed record SentinelSettings
             ReplaceAfter = reader.Duration($"{At}.replace-after", TimeSpan.Zero, TimeSpan.FromDays(1)),
             Voters = reader.List($"{At}.voters"),
             Id = ReadId(reader, $"{At}.id"),
+            AwaitsRestore = reader.Switch($"{At}.awaits-restore"),
             CurrentEpoch = reader.Whole($"{At}.current-epoch", 0, int.MaxValue),
             MasterDefaults = WatchedMasterSettings.Read(reader, "", $"{At}.master-defaults", null),
             Masters = [.. reader.Names($"{At}.masters")

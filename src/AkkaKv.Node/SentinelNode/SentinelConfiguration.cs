@@ -24,7 +24,7 @@ internal static class SentinelConfiguration
         var declared = settings.Sentinel.Id;
         var id = !settings.FindsVoters ? SentinelIds.Of(settings.Cluster.Name, settings.Name)
             : remembered?.MyId ?? (declared.Length > 0 ? declared : SentinelIds.Random(random));
-        return (remembered ?? SentinelState.New(id)) with { MyId = id };
+        return (remembered ?? SentinelState.New(id)) with { MyId = id, AwaitsRestore = remembered?.AwaitsRestore ?? settings.Sentinel.AwaitsRestore };
     }
 
     /// <summary>This sentinel's part in the agreement on the slot map; null if there are no shards.</summary>
@@ -100,6 +100,7 @@ internal static class SentinelConfiguration
         DenyScriptsReconfig = settings.DenyScriptsReconfig,
         Balance = hasShards ? state.Options?.Balance ?? settings.Balances : null,
         BalanceExcept = state.Options?.BalanceExcept ?? string.Join(' ', settings.BalanceExcept),
+        AwaitsRestore = state.AwaitsRestore,
     };
 
     /// <summary>

@@ -52,6 +52,15 @@ internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters 
     /// <inheritdoc/>
     public void ChangeOptions(SentinelOptions options)
     {
+        // Kept options override the configuration from then on, which the end of a restore must not cause.
+        if (profile.Options.AwaitsRestore && !options.AwaitsRestore)
+        {
+            profile.Options = profile.Options with { AwaitsRestore = false };
+            journal.Change(journal.State with { AwaitsRestore = false });
+            if (options == profile.Options)
+                return;
+        }
+
         profile.Options = options;
         journal.Change(journal.State with { Options = options });
         masters.TellAll(new IdentityChanged(profile.Identity));

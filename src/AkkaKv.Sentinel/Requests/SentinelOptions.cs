@@ -27,6 +27,9 @@ public sealed record SentinelOptions
     /// <summary>Shards that keep what they have and get nothing, with blanks between their names.</summary>
     public string BalanceExcept { get; init; } = "";
 
+    /// <summary>See <see cref="SentinelState.AwaitsRestore"/>. It can only be turned off.</summary>
+    public bool AwaitsRestore { get; init; }
+
     /// <summary>Whether SENTINEL SET may not change scripts; only the configuration says so, never a client.</summary>
     public bool DenyScriptsReconfig { get; init; } = true;
 
@@ -43,6 +46,7 @@ public sealed record SentinelOptions
             yield break;
         yield return ("balance", balance ? "yes" : "no");
         yield return ("balance-except", BalanceExcept);
+        yield return ("awaits-restore", AwaitsRestore ? "yes" : "no");
     }
 
     /// <summary>Whether there is such an option.</summary>
@@ -61,6 +65,7 @@ public sealed record SentinelOptions
         "sentinel-pass" => this with { SentinelPassword = value },
         "balance" => YesOrNo(value) is { } flag ? this with { Balance = flag } : null,
         "balance-except" => this with { BalanceExcept = value },
+        "awaits-restore" => YesOrNo(value) is false ? this with { AwaitsRestore = false } : null,
         _ => null,
     };
 

@@ -15,6 +15,9 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>Its part in the agreement on the slot map; null where there are no shards.</summary>
     public SlotMemory? Slots { get; init; }
 
+    /// <summary>Whether the cluster was created for a restore that has not ended. Start scripts need it, because a cluster that was emptied looks like a new one.</summary>
+    public bool AwaitsRestore { get; init; }
+
     /// <summary>The state of a sentinel that starts for the first time.</summary>
     public static SentinelState New(string myId) => new(myId, [], []);
 

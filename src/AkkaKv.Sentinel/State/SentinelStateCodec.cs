@@ -33,6 +33,8 @@ public static class SentinelStateCodec
                 WriteOptions(json, options);
             if (state is { Options: not null, PeerPasswordMark: { } mark })
                 json.WriteString("configured-peer-password", mark);
+            if (state.AwaitsRestore)
+                json.WriteBoolean("awaits-restore", true);
             if (state.Slots is { } slots)
                 SlotMemoryCodec.Write(json, slots);
             json.WriteEndObject();
@@ -59,6 +61,7 @@ public static class SentinelStateCodec
             {
                 Options = root.TryGetProperty("options", out var options) ? ReadOptions(options) : null,
                 PeerPasswordMark = root.TryGetProperty("configured-peer-password", out var mark) ? mark.GetString() : null,
+                AwaitsRestore = root.TryGetProperty("awaits-restore", out var awaits) && awaits.GetBoolean(),
                 Slots = root.TryGetProperty(SlotMemoryCodec.Name, out var slots) ? SlotMemoryCodec.Read(slots) : null,
             };
         }
