@@ -97,7 +97,7 @@ public sealed class SystemDisk : IDisk
 
         public long Length => RandomAccess.GetLength(_handle);
 
-        public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(_handle, buffer, offset);
+        public int Read(Span<byte> buffer, long offset) => stream.CanSeek ? RandomAccess.Read(_handle, buffer, offset) : stream.Read(buffer);
 
         public void Write(ReadOnlySpan<byte> bytes, long offset) => RandomAccess.Write(_handle, bytes, offset);
 
