@@ -21,6 +21,9 @@ internal sealed record LoadedConfiguration
     /// <summary>The settings of the actor system that were given, for <c>ActorSystem.Create</c>.</summary>
     public required Config Akka { get; init; }
 
+    /// <inheritdoc cref="SettingPlaces.CutByComment"/>
+    public IReadOnlyList<(string Path, string Where)> CutByComment { get; init; } = [];
+
     /// <summary>Every setting under <c>akkakv</c> with its value and where it was given.</summary>
     public required SettingsLayer Effective { get; init; }
 
@@ -41,18 +44,20 @@ internal static partial class ConfigurationLoader
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         var akka = new HoconObject();
+        var cut = new List<(string Path, string Where)>();
         foreach (string file in files)
         {
             if (ReadFile(disk, file, problems) is not { } read)
                 continue;
             effective.Lay(read.Layer);
+            cut.AddRange(read.Places.CutByComment);
             akka = read.Document.OverFallback(akka);
         }
         SettingsLayer fromEnvironment = EnvironmentLayer.Read(environment, effective, problems);
         SettingsLayer fromCommandLine = ReadSets(sets, effective, problems);
         effective.Lay(fromEnvironment);
         effective.Lay(fromCommandLine);
-        return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems);
+        return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems) with { CutByComment = cut };
     }
 
     /// <summary>Loads and checks what a program gives instead of files, environment and command line.</summary>
@@ -168,13 +173,13 @@ internal static partial class ConfigurationLoader
         return layer;
     }
 
-    private static (HoconObject Document, SettingsLayer Layer)? ReadFile(IDisk disk, string file, List<string> problems)
+    private static (HoconObject Document, SettingsLayer Layer, SettingPlaces Places)? ReadFile(IDisk disk, string file, List<string> problems)
     {
-        var lines = new Dictionary<string, string>(StringComparer.Ordinal);
+        var places = new SettingPlaces(disk);
         HoconObject document;
         try
         {
-            document = Parse(disk, file, lines, []).Value.GetObject()!;
+            document = Parse(disk, file, places, []).Value.GetObject()!;
         }
         catch (HoconException e)
         {
@@ -189,19 +194,19 @@ internal static partial class ConfigurationLoader
 
         var layer = new SettingsLayer();
         foreach ((string path, SettingEntry entry) in HoconFlattener.Flatten(document, "akkakv"))
-            layer.Set(path, entry, new SettingSource(lines.GetValueOrDefault(path, file)));
+            layer.Set(path, entry, new SettingSource(places.Lines.GetValueOrDefault(path, file)));
         foreach ((string key, HoconValue value) in document.Items)
         {
             if (key is not ("akkakv" or "akka" or "define"))
-                problems.Add($"{lines.GetValueOrDefault(key, file)}: {key}: is no section; a file holds akkakv, akka and define");
+                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: is no section; a file holds akkakv, akka and define");
             else if (!value.IsObject())
-                problems.Add($"{lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
+                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
         }
-        return (document, layer);
+        return (document, layer, places);
     }
 
     /// <summary>Parses a file; a file that it includes is looked for beside it and must exist.</summary>
-    private static HoconRoot Parse(IDisk disk, string file, Dictionary<string, string> lines, ImmutableHashSet<string> including)
+    private static HoconRoot Parse(IDisk disk, string file, SettingPlaces? places, ImmutableHashSet<string> including)
     {
         string path = Path.GetFullPath(file);
         if (including.Contains(path))
@@ -213,36 +218,15 @@ internal static partial class ConfigurationLoader
             string included = Beside(name);
             try
             {
-                return Parse(disk, included, [], including.Add(path));
+                return Parse(disk, included, null, including.Add(path));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 throw new HoconException($"{included} cannot be read: {Reason(e)}");
             }
         });
-        LocateKeys(disk, file, text, "", lines);
+        places?.Locate(file, text);
         return root;
-    }
-
-    private static void LocateKeys(IDisk disk, string file, string text, string prefix, Dictionary<string, string> lines)
-    {
-        HoconLocator.Locate(
-            text,
-            (path, line) =>
-            {
-                string full = Join(prefix, path);
-                // a.b.c { … } gives a and a.b on the same line; what is said about them later in the file wins.
-                for (int dot = full.IndexOf('.'); dot >= 0; dot = full.IndexOf('.', dot + 1))
-                    lines.TryAdd(full[..dot], $"{file}:{line}");
-                lines[full] = $"{file}:{line}";
-            },
-            (at, name) =>
-            {
-                string included = Path.Combine(Path.GetDirectoryName(file) ?? "", name);
-                LocateKeys(disk, included, disk.ReadAllText(included), Join(prefix, at), lines);
-            });
-
-        static string Join(string prefix, string path) => prefix.Length == 0 ? path : path.Length == 0 ? prefix : $"{prefix}.{path}";
     }
 
     private static SettingsLayer ReadSets(IReadOnlyList<string> sets, SettingsLayer known, List<string> problems) => ReadGiven(
@@ -277,7 +261,8 @@ internal static partial class ConfigurationLoader
         .Where(setting => setting.Key.StartsWith("akkakv.", StringComparison.Ordinal))
         .ToDictionary(setting => setting.Key, setting => setting.Value.Entry, StringComparer.Ordinal);
 
-    private static string Describe(SettingsProblem problem, SettingsLayer effective)
+    /// <summary>A problem as one line, with the place where its setting was given.</summary>
+    public static string Describe(SettingsProblem problem, SettingsLayer effective)
     {
         string? where = effective.Settings.TryGetValue(problem.Path, out (SettingEntry Entry, SettingSource Source) setting)
             ? setting.Source.Where

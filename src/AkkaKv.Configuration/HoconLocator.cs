@@ -11,6 +11,7 @@ internal sealed class HoconLocator
     private readonly string _text;
     private readonly Action<string, int> _found;
     private readonly Action<string, string> _include;
+    private readonly List<(string Path, int Line)> _cutByComment = [];
     private int _position;
     private int _line = 1;
 
@@ -31,7 +32,8 @@ internal sealed class HoconLocator
     /// <param name="text">The HOCON text.</param>
     /// <param name="found">Path and line, counted from 1. A path given twice is reported twice.</param>
     /// <param name="include">Path of the object that includes, and the name of the included file.</param>
-    public static void Locate(string text, Action<string, int> found, Action<string, string> include)
+    /// <returns>The unquoted values that run into a comment without a space, as in <c>abc#def</c>.</returns>
+    public static IReadOnlyList<(string Path, int Line)> Locate(string text, Action<string, int> found, Action<string, string> include)
     {
         var locator = new HoconLocator(text, found, include);
         locator.SkipToContent();
@@ -39,6 +41,7 @@ internal sealed class HoconLocator
         if (braces)
             locator.Advance();
         locator.Fields("");
+        return locator._cutByComment;
     }
 
     private void Fields(string prefix)
@@ -66,6 +69,8 @@ internal sealed class HoconLocator
                 Advance();
             SkipToContent();
             Value(path);
+            if (AtComment && _text[_position - 1] is not (' ' or '\t' or '"' or '}' or ']'))
+                _cutByComment.Add((path, line));
         }
     }
 

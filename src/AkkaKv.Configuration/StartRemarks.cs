@@ -7,13 +7,20 @@ namespace AkkaKv.Configuration;
 /// <summary>What the log says of a configuration before the node starts: all that is not wrong, and may not be what was meant.</summary>
 internal static class StartRemarks
 {
+    /// <summary>The warnings that <c>akkakv check</c> prints too.</summary>
+    public static IReadOnlyList<string> ListDoubts(LoadedConfiguration loaded)
+    {
+        NodeSettings settings = loaded.Settings!;
+        return [.. SecretDoubts.Of(loaded), .. LoginDoubts.Of(settings), .. settings.Has(RoleSet.Data) ? ReplicationSettings.Doubts(settings.Values) : []];
+    }
+
     /// <summary>Writes them.</summary>
     public static void Write(LoadedConfiguration loaded, ILogger log)
     {
         NodeSettings settings = loaded.Settings!;
         foreach (string path in loaded.Overruled)
             NodeLog.RewriteOverruled(log, path);
-        foreach (string doubt in settings.Has(RoleSet.Data) ? ReplicationSettings.Doubts(settings.Values) : [])
+        foreach (string doubt in ListDoubts(loaded))
             NodeLog.Doubt(log, doubt);
         if (settings.Has(RoleSet.Data) && LuaLibrary.Problem is { } problem)
             NodeLog.NoScripts(log, problem["ERR ".Length..]);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Configuration;
+using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Server.CommandLine;
 
@@ -14,12 +15,29 @@ internal static class CheckCommand
         options.AddTo(command);
         command.SetAction(parsed =>
         {
-            LoadedConfiguration loaded = options.Load(parsed);
+            LoadedConfiguration loaded = CheckCertificates(options.Load(parsed));
             if (ConfigurationOptions.Report(loaded, Console.Error))
                 return ExitCodes.WrongConfiguration;
             EffectiveConfiguration.Write(loaded.Effective, Console.Out);
+            foreach (string doubt in StartRemarks.ListDoubts(loaded))
+                Console.Error.WriteLine($"warning: {doubt}");
             return ExitCodes.Ok;
         });
         return command;
+    }
+
+    /// <summary>Loads them as a start does.</summary>
+    private static LoadedConfiguration CheckCertificates(LoadedConfiguration loaded)
+    {
+        try
+        {
+            if (loaded.Settings is { } settings)
+                _ = new TlsContext(settings.Tls);
+            return loaded;
+        }
+        catch (TlsFailure failure)
+        {
+            return loaded with { Problems = [ConfigurationLoader.Describe(new($"akkakv.tls.{failure.Setting}", failure.Message), loaded.Effective)], Settings = null };
+        }
     }
 }

@@ -384,10 +384,10 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         NodeSettings again = Valid(Load([Write("again.conf", text)]));
         NodeSettings original = Valid(loaded);
-        Assert.Equal(original.Gateway, again.Gateway);
+        Assert.Equal(original.Gateway, again.Gateway with { Password = original.Gateway.Password, UserPasswords = original.Gateway.UserPasswords });
         Assert.Equal(SecretSettings.Mask, again.Get(Setting.RequirePass));
-        Assert.Equal(original.Replication, again.Replication);
-        Assert.Equal(original.Sentinel.Masters, again.Sentinel.Masters);
+        Assert.Equal(original.Replication, again.Replication with { MasterPassword = original.Replication.MasterPassword });
+        Assert.Equal(original.Sentinel.Masters, again.Sentinel.Masters.Select(master => master with { Password = original.Sentinel.MasterDefaults.Password }));
     }
 
     [Fact]
