@@ -142,6 +142,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>What clients may do on the master of a shard with a quorum.</summary>
     public ShardAccess Shard { get; } = new();
 
+    /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
+    public IStatusSource? Status { get; set; }
+
     /// <summary>The cluster that this node is a part of, with its slots; null: there are no shards, and every key belongs here.</summary>
     public ClusterState? Cluster
     {

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Host;
 using AkkaKv.Platform;
 using AkkaKv.Routing.Forwarding;
 
@@ -10,6 +11,9 @@ public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
 {
     private long _heldBytes;
     private int _resubscribing;
+
+    /// <summary>See <see cref="StatusRequests"/>; null: they are forwarded like any other INFO.</summary>
+    public IStatusSource? Status { get; init; }
 
     internal RouterLimits Limits => limits;
 

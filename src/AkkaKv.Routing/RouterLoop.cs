@@ -172,6 +172,9 @@ public sealed class RouterLoop
         Array.ForEach(due, client => client.Abort());
     }
 
+    /// <summary>What the masters last said about themselves. Those that have not done so just now are asked.</summary>
+    public MasterSurvey SurveyMasters() => MasterSurvey.Of([.. Shards.All.Where(shard => shard.HasSlots)]);
+
     /// <summary>Adds this loop's figures to <paramref name="sum"/>.</summary>
     public void AddStatisticsTo(RouterStatistics sum)
     {

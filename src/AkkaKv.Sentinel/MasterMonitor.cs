@@ -225,6 +225,9 @@ public sealed class MasterMonitor
                 break;
             case FailoverRequested:
                 break;
+            case InfoWanted:
+                _reports.Refresh();
+                break;
             case ResetRequested:
                 Reset();
                 break;

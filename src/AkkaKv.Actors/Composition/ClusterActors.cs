@@ -120,6 +120,7 @@ internal sealed class ClusterActors : IClusterParts
     {
         var system = _context.Systems.CreateCluster(Settings, _tls, _memory);
         system.RunOn(_context.Machine);
+        _context.Status.Register(system);
         system.EventStream.SetLogLevel(_local.EventStream.LogLevel);
         return system;
     }

@@ -78,6 +78,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
         var tls = LoadTls();
         _system = context.Systems.CreateLocal(_settings);
         _system.RunOn(context.Machine);
+        context.Status.Register(_system);
         context.Systems.Watch(_system, context.Control.OnActorsEnded);
         tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);
         if (_settings.Cluster.Enabled)

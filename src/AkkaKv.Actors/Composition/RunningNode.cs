@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Actors.Operations;
 using AkkaKv.Node;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
@@ -16,7 +17,8 @@ public sealed class RunningNode : INodeControl
     {
         Settings = settings;
         _queue = new SerialQueue(machine.Workers, Fail);
-        Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this));
+        Status = new StatusCollector(this, machine.Clock);
+        Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this, Status));
         _life = new NodeLifeCycle(Actors, _queue, listener);
     }
 
@@ -31,6 +33,9 @@ public sealed class RunningNode : INodeControl
 
     /// <summary>Its actors.</summary>
     internal NodeActors Actors { get; }
+
+    /// <summary>The status of its cluster.</summary>
+    internal StatusCollector Status { get; }
 
     /// <inheritdoc cref="NodeLifeCycle.Start"/>
     public void Start() => _queue.Post(_life.Start);

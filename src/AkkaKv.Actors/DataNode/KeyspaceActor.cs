@@ -2,6 +2,7 @@ using Akka;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Operations;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Network;
@@ -31,7 +32,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
     public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
     {
         (_shutdown, _joined) = (shutdown, joined);
-        _node = new DataNodeCore(new DataNodeContext(settings, Context.GetMachine(), Context.GetActorLog().AsLog(), traffic, this), setup);
+        _node = new DataNodeCore(new DataNodeContext(settings, Context.GetMachine(), Context.GetActorLog().AsLog(), traffic, this) { Status = StatusCollector.Of(Context) }, setup);
     }
 
     /// <inheritdoc/>

@@ -271,7 +271,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private void OnViewAsked(SentinelViewAsked question)
     {
+        var credentials = StatusCollector.Of(Context)?.Credentials ?? CredentialOutlook.Fine;
         if (!_sentinel.IsNobody())
-            _ = NodeInspector.TellViewAsync(_sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse());
+            _ = NodeInspector.TellViewAsync(_sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse(), credentials);
     }
 }

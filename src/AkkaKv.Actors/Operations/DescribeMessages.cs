@@ -20,7 +20,10 @@ internal sealed class DescribeSentinel
 internal sealed class DescribeMaster
 {
     public static readonly DescribeMaster Instance = new();
+
+    /// <summary>Also has the data nodes asked for INFO, which a later report shows.</summary>
+    public static readonly DescribeMaster Refreshed = new();
 }
 
 /// <summary>What a sentinel can say by itself; of its masters their monitors know more.</summary>
-internal sealed record SentinelOverview(string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots);
+internal sealed record SentinelOverview(string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots, SentinelOutlook Process);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using AkkaKv.Node.Operations;
 using AkkaKv.Sentinel;
@@ -9,13 +10,19 @@ namespace AkkaKv.Actors.Operations;
 internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IActorRef router)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>How long a report waits for fresh answers of other processes; less for those that are down, and where a probe waits.</summary>
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The node's report. Who does not answer in time is left out.</summary>
     public async Task<NodeReport> InspectAsync()
     {
         var data = Answer(keyspace, InspectKeyspace);
-        var watch = Answer(sentinel, InspectSentinel);
-        var route = Answer(router, () => router.Ask<RouterReport>(DescribeRouter.Instance, Patience));
+        var watch = Answer(sentinel, () => InspectSentinel(sentinel, DescribeMaster.Instance));
+        var route = Answer(router, () => AskUntil<RouterReport>(router, DescribeRouter.Instance, (seen, waited) => !seen.Survey.IsPending || waited > ShortWait));
         var report = new NodeReport
         {
             Data = await data.ConfigureAwait(false),
@@ -34,13 +41,29 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     /// <param name="sentinel">The sentinel.</param>
     /// <param name="asker">Who wants to know.</param>
     /// <param name="byHyperion">Whether it gets the records themselves, and not their JSON.</param>
-    public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion)
+    /// <param name="credentials">Those of its process.</param>
+    public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {
-        var report = await new NodeInspector(ActorRefs.Nobody, sentinel, ActorRefs.Nobody).InspectAsync().ConfigureAwait(false);
-        if (report.Sentinel is not { } seen)
-            return;
-        var outlook = SentinelOutlook.Of(seen, DateTimeOffset.UtcNow);
-        asker.Tell(byHyperion ? outlook : SentinelViewWriter.Write(outlook), ActorRefs.NoSender);
+        if (await ViewAsync(sentinel, credentials).ConfigureAwait(false) is { } outlook)
+            asker.Tell(byHyperion ? outlook : OutlookJson.Write(outlook), ActorRefs.NoSender);
+    }
+
+    /// <summary>What a sentinel sees after it has asked its data nodes anew; null if it does not answer.</summary>
+    public static async Task<SentinelOutlook?> ViewAsync(IActorRef sentinel, CredentialOutlook credentials) =>
+        await Answer(sentinel, () => InspectSentinel(sentinel, DescribeMaster.Refreshed)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding) is { } seen
+            ? SentinelOutlook.Of(seen, DateTimeOffset.UtcNow) with { Credentials = credentials }
+            : null;
+
+    private static async Task<T> AskUntil<T>(IActorRef actor, object question, Func<T, TimeSpan, bool> isFinal)
+    {
+        var waited = Stopwatch.StartNew();
+        while (true)
+        {
+            var answer = await actor.Ask<T>(question, Patience).ConfigureAwait(false);
+            if (isFinal(answer, waited.Elapsed))
+                return answer;
+            await Task.Delay(PollInterval).ConfigureAwait(false);
+        }
     }
 
     private static RoleSet SilentIf(bool isMissing, IActorRef actor, RoleSet role) => isMissing && !actor.IsNobody() ? role : RoleSet.None;
@@ -67,10 +90,13 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         return inspection.Report.WaitAsync(Patience);
     }
 
-    private async Task<SentinelReport> InspectSentinel()
+    private static async Task<SentinelReport> InspectSentinel(IActorRef sentinel, DescribeMaster question)
     {
         var overview = await sentinel.Ask<SentinelOverview>(DescribeSentinel.Instance, Patience).ConfigureAwait(false);
-        var masters = await Task.WhenAll(overview.Monitors.Select(monitor => monitor.Ask<MasterReport>(DescribeMaster.Instance, Patience))).ConfigureAwait(false);
-        return new SentinelReport(overview.Info, masters, overview.Events) { Slots = overview.Slots };
+        var masters = await Task.WhenAll(overview.Monitors.Select(monitor => AskUntil<MasterReport>(monitor, question, IsFinal))).ConfigureAwait(false);
+        return new SentinelReport(overview.Info, masters, overview.Events) { Slots = overview.Slots, Process = overview.Process };
+
+        bool IsFinal(MasterReport master, TimeSpan waited) =>
+            question != DescribeMaster.Refreshed || master.Instances.All(node => !node.Contact.AwaitsInfo || waited > (node.IsDown ? ShortWait : LongWait));
     }
 }

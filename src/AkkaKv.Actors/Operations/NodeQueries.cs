@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 
@@ -8,7 +9,7 @@ namespace AkkaKv.Actors.Operations;
 /// <summary>Answers operators' questions about a node. Safe from any thread at any time, also before its start and after its stop.</summary>
 public sealed class NodeQueries(RunningNode node)
 {
-    private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>What the node is doing now.</summary>
     public async Task<NodeReport> InspectAsync()
@@ -20,15 +21,20 @@ public sealed class NodeQueries(RunningNode node)
     }
 
     /// <summary>What the sentinels of its cluster see: a JSON object from each one that answers in time.</summary>
-    public async Task<IReadOnlyList<string>> AskSentinelsAsync()
+    public async Task<IReadOnlyList<string>> AskSentinelsAsync() => [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
+
+    /// <summary>The status of its cluster.</summary>
+    public Task<ClusterStatus> DiagnoseAsync() => node.Status.GetAsync();
+
+    internal async Task<IReadOnlyList<SentinelOutlook>> GatherViewsAsync()
     {
         var member = node.Actors.Node;
         if (member.IsNobody())
-            return (await InspectAsync().ConfigureAwait(false)).Sentinel is { } alone ? [SentinelViewWriter.Write(SentinelOutlook.Of(alone, DateTimeOffset.UtcNow)).Json] : [];
+            return await NodeInspector.ViewAsync(node.Actors.Sentinel, node.Status.Credentials).ConfigureAwait(false) is { } alone ? [alone] : [];
         try
         {
             var answer = await member.Ask<SentinelViews>(AskSentinels.Instance, ViewTimeout).ConfigureAwait(false);
-            return [.. answer.Views.Select(view => view.Json)];
+            return answer.Views;
         }
         catch (AskTimeoutException)
         {

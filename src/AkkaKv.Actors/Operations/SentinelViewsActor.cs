@@ -12,15 +12,18 @@ internal sealed class AskSentinels
 }
 
 /// <summary>The views of the sentinels that answered in time.</summary>
-internal sealed record SentinelViews(IReadOnlyList<SentinelView> Views);
+internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 
 /// <summary>Asks several sentinels at once, answers one who wants to know when all have replied or time is over, and ends.</summary>
 internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 {
-    /// <summary>The page shows what there is; a dead sentinel must not make it wait.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    /// <summary>Without any answer the cluster counts as down, so slow sentinels get time.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    private readonly List<SentinelView> _views = [];
+    /// <summary>The page shows what there is; a dead sentinel must not make it wait.</summary>
+    private static readonly TimeSpan PatienceWithOthers = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<SentinelOutlook> _views = [];
     private readonly IReadOnlyList<ICanTell> _sentinels;
     private readonly SentinelViewAsked _question;
     private readonly IActorRef _asker;
@@ -30,8 +33,8 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
         _sentinels = sentinels;
         _question = question;
         _asker = asker;
-        Receive<SentinelOutlook>(outlook => OnView(SentinelViewWriter.Write(outlook)));
-        Receive<SentinelView>(OnView);
+        Receive<SentinelOutlook>(OnView);
+        Receive<SentinelView>(view => OnView(OutlookJson.TryRead(view)));
         Receive<TimeIsOver>(_ => Finish());
     }
 
@@ -53,8 +56,14 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
             sentinel.Tell(_question, Self);
     }
 
-    private void OnView(SentinelView view)
+    private void OnView(SentinelOutlook? view)
     {
+        if (view is null)
+            return;
+
+        // Earlier releases answer at once, and say too little.
+        if (view.Self.Id.Length > 0)
+            Timers.StartSingleTimer(nameof(PatienceWithOthers), TimeIsOver.Instance, PatienceWithOthers);
         _views.Add(view);
         if (_views.Count == _sentinels.Count)
             Finish();

@@ -31,7 +31,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
     {
         _masterName = settings.MasterName;
-        _router = new RouterCore(settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog());
+        _router = new RouterCore(settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
         Receive<HostsCompared>(_router.OnHostsCompared);

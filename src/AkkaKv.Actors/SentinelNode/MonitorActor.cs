@@ -32,7 +32,12 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<StatePersisted>(_driver.OnPersisted);
         Receive<StateNotPersisted>(_driver.OnNotPersisted);
         Receive<ExecuteCommand>(_driver.OnCommand);
-        Receive<DescribeMaster>(_ => Sender.Tell(MasterReport.Of(monitor, machine.Clock.SentinelMs())));
+        Receive<DescribeMaster>(question =>
+        {
+            if (question == DescribeMaster.Refreshed)
+                _driver.Step(new InfoWanted());
+            Sender.Tell(MasterReport.Of(monitor, machine.Clock.SentinelMs()));
+        });
     }
 
     /// <inheritdoc/>

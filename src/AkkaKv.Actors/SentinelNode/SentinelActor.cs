@@ -34,6 +34,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
+    private readonly HeardProcesses _heard;
     private readonly SentinelPasswordFiles _passwordFiles;
     private ForeignNodes _foreign = ForeignNodes.None;
 
@@ -63,7 +64,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var users = new PortAccess(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines, machine.Random) { RedisVersion = _profile.RedisVersion };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
-        _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock);
+        _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
+        _heard = new HeardProcesses(settings, _profile, machine.Clock);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReports(_masters, _peers, _shards, ownNode);
 
@@ -127,7 +129,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         Receive<LeaseMessage>(message => leases.OnMessage(message, Sender.AsMailbox(Self)));
         Receive<PeerMessage>(OnPeerMessage);
-        Receive<NodeAnnouncement>(announcement => reports.OnAnnouncement(announcement, Sender.GetNode(), Sender.AsMailbox(Self)));
+        Receive<NodeAnnouncement>(announcement =>
+        {
+            _heard.Hear(announcement);
+            reports.OnAnnouncement(announcement, Sender.GetNode(), Sender.AsMailbox(Self));
+        });
         Receive<DataNodeStatus>(reports.OnStatus);
         Receive<ShardsTold>(reports.OnShardsRecalled);
         Receive<ShardLoadTold>(reports.OnLoad);
@@ -139,7 +145,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<ClusterRemembered>(OnCluster);
         Receive<Listen>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
-            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map)));
+            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map, _heard.Describe())));
     }
 
     private void ReceiveFromMonitors(NodeReports reports, SentinelScripts scripts)

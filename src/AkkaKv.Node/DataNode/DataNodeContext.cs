@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Settings;
 
@@ -11,6 +12,9 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="Shell">The actor that runs it.</param>
 internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, ILog Log, TrafficCounters Traffic, IDataNodeShell Shell)
 {
+    /// <summary>The status of its cluster, for operators.</summary>
+    public IStatusSource? Status { get; init; }
+
     /// <summary>The time for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;
 

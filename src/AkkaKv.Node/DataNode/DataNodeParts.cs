@@ -35,7 +35,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         Streams = new WriteStreams(Replication, Aof);
         var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 
-        Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64());
+        Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64()) { Status = context.Status };
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = StartingCluster.Of(settings, machine.Clock.UnixMs());

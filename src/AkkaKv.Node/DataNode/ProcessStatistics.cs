@@ -16,6 +16,9 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     private ProcessUsage _usage;
     private long _usageDueAt = long.MinValue;
 
+    /// <summary>The release of this program.</summary>
+    public static string ProductVersion { get; } = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "";
+
     /// <summary>What does not change while the node runs.</summary>
     public ServerFacts Facts { get; } = new()
     {
@@ -29,7 +32,7 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
         SystemMemory = machine.Process.Identity.MachineMemoryBytes,
         BuildId = typeof(ProcessStatistics).Module.ModuleVersionId.ToString("n")[..16],
         MultiplexingApi = OperatingSystem.IsLinux() ? "epoll" : "socket-async-event-args",
-        ProductVersion = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "",
+        ProductVersion = ProductVersion,
     };
 
     /// <summary>What the process and its sockets have used so far.</summary>

@@ -34,12 +34,15 @@ public sealed class InfoLines
     /// <summary>The value of a field as a number; 0 if it is none.</summary>
     public double Number(string name) => NumberOf(this[name]);
 
+    /// <summary>The value of a field as a whole number; null if it is none.</summary>
+    public long? Integer(string name) => long.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
+
     /// <summary>The address that the values of two fields are.</summary>
     public HostPort Address(string host, string port) => new(this[host], (int)Number(port));
 
     /// <summary>The parts of a value like <c>keys=1,expires=0</c>.</summary>
     public static Dictionary<string, string> Parts(string value) =>
-        value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
+        value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).DistinctBy(part => part[0]).ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
 
     /// <summary>A number; <c>ok</c> and <c>up</c> are 1, other words 0.</summary>
     public static double NumberOf(string value) =>

@@ -31,6 +31,7 @@ public static class NodeHealth
         isStopping ? "is stopping"
         : router.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown } ? $"no sentinel has said where the master {unknown} is"
         : !router.IsReady ? "has no connection to a master"
+        : router.Survey.RefuseAll ? "reaches only masters that refuse reads and writes; akkakv status says why"
         : null;
 
     private static bool LacksSentinels(MasterReport master) => master.Sentinels.Count(peer => !peer.IsDown) < master.Quorum;

@@ -45,6 +45,9 @@ public sealed record SentinelReport(string Info, IReadOnlyList<MasterReport> Mas
 {
     /// <summary>Which shard has which slots; null where there are no shards.</summary>
     public SlotMap? Slots { get; init; }
+
+    /// <summary>The part of its view that is not about masters.</summary>
+    public SentinelOutlook Process { get; init; } = new([], []);
 }
 
 /// <summary>Something that a sentinel told its subscribers.</summary>
@@ -68,6 +71,9 @@ public sealed record RouterReport(string MasterName, HostPort? Master, long Conf
 
     /// <summary>Whether it takes clients and has a connection to a master with slots.</summary>
     public bool IsReady { get; init; }
+
+    /// <summary>What the masters with slots have told it.</summary>
+    public Routing.MasterSurvey Survey { get; init; }
 
     /// <summary>Its errors, waiting requests and latencies.</summary>
     public Routing.RouterStatistics Statistics { get; init; } = new();

@@ -4,9 +4,12 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>Writes what one sentinel sees as the JSON that the page reads.</summary>
+/// <summary>Writes what one sentinel sees as the JSON of <c>/topology</c>.</summary>
 internal static class SentinelViewWriter
 {
+    /// <summary>Failovers of each master that are shown.</summary>
+    private const int FailoversMax = 10;
+
     /// <summary>The sentinel's view.</summary>
     public static SentinelView Write(SentinelOutlook sentinel)
     {
@@ -67,7 +70,7 @@ internal static class SentinelViewWriter
         }
         json.WriteEndArray();
         json.WriteStartArray("failovers");
-        foreach (var failover in master.Failovers)
+        foreach (var failover in master.Failovers.Take(FailoversMax))
             WriteFailover(json, failover);
         json.WriteEndArray();
         json.WriteEndObject();

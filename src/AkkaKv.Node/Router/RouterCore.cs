@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
@@ -37,7 +38,8 @@ internal sealed class RouterCore
     /// <param name="machine">Its machine.</param>
     /// <param name="self">Its actor, which receives <see cref="TicksWanted"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">Its log.</param>
-    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log)
+    /// <param name="status">The status of its cluster, for operators.</param>
+    public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
         _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
@@ -48,7 +50,7 @@ internal sealed class RouterCore
             ClientBytesMax = settings.ClientBytes,
             TotalBytesMax = settings.MaxBytes,
         };
-        var common = new RouterCommon(limits, secret);
+        var common = new RouterCommon(limits, secret) { Status = status };
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new LoopHost(_context, common, hasShards, thread))];
     }
 
@@ -153,6 +155,7 @@ internal sealed class RouterCore
             Masters = HasShards ? MastersOf(_shards) : [(_settings.MasterName, address)],
             IsReady = _loops.All(host => host.Ask(() => host.Loop.IsReady)),
             Statistics = statistics,
+            Survey = _loops[0].Ask(_loops[0].Loop.SurveyMasters),
         };
     }
 

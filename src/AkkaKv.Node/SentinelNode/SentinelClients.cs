@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -22,6 +23,9 @@ internal sealed class SentinelClients(
     private readonly Dictionary<SentinelClientConnection, Client> _clients = [];
     private readonly Dictionary<long, Ticket> _tickets = [];
     private long _lastTicket;
+
+    /// <summary>The status of the cluster, for operators.</summary>
+    public IStatusSource? Status { get; init; }
 
     /// <summary>How many are connected.</summary>
     public int Count => _clients.Count;
@@ -163,6 +167,9 @@ internal sealed class SentinelClients(
         var reply = client.Session.Reply;
         switch (request[0].ToLowerInvariant())
         {
+            case "info" when request.Count == 2 && request.Is(1, IStatusSource.Section) && Status is { } status:
+                reply.Bulk(status.Describe(isRedacted: false));
+                break;
             case "info":
                 reply.Bulk(Describe(request.From(1)));
                 break;

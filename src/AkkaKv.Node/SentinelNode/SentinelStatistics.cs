@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
 
@@ -35,6 +36,7 @@ internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirect
             scripts.RunningCount,
             scripts.Jobs.Count)
         {
+            ProductVersion = ProcessStatistics.ProductVersion,
             ClusterId = profile.ClusterId,
             RedisVersion = profile.RedisVersion,
         };

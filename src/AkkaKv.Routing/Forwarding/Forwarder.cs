@@ -132,6 +132,8 @@ internal sealed class Forwarder
             return true;
         }
 
+        if (!request.Command.IsPlain && StatusRequests.Is(_client, request))
+            return TryAnswerStatus(request);
         if (!Lanes.IsAdmitted)
             return Lanes.InFlight == 0 && WaitOrGiveUp(request, Lanes.Home);
         if (!request.IsPlanned)
@@ -149,6 +151,22 @@ internal sealed class Forwarder
             _barrier = request;
         _hasSentKeys |= isSent && request is { Slot: not Request.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
+    }
+
+    private bool TryAnswerStatus(Request request)
+    {
+        if (!Lanes.IsAdmitted && !StatusRequests.HasWaitedForMaster(_client))
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        if (!request.IsPlanned)
+            _planner.Plan(request);
+        if (Lanes.IsAdmitted && !TryCheckRights(request))
+            return false;
+        StatusRequests.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
+        return true;
     }
 
     private bool RunsAlone(Request request)

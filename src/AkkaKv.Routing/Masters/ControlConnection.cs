@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
@@ -5,7 +6,10 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>The loop's own connection to a master. It shows whether the master can be reached, fetches its settings, and reports which clients are active.</summary>
 internal sealed class ControlConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
 {
+    private const long ReportAgeMaxMs = 250;
+
     private readonly List<string> _activity = [];
+    private long? _reportedAtMs;
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
@@ -20,8 +24,18 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     {
         if (!IsUsable || !IsTrusted)
             return;
-        Ask(Words.Routed(["REPORT", .. _activity]).View, reply => Loop.Settings = MasterSettings.Read(reply) ?? Loop.Settings);
+        Ask(Words.Routed(["REPORT", .. _activity]).View, OnReport);
         _activity.Clear();
+    }
+
+    /// <summary>Asks for a report unless there is a recent one. Returns whether one is awaited.</summary>
+    public bool Refresh()
+    {
+        if (!IsTrusted || Loop.NowMs - _reportedAtMs < ReportAgeMaxMs)
+            return false;
+        if (IsIdle)
+            Report();
+        return true;
     }
 
     /// <summary>Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose an element.</summary>
@@ -42,4 +56,11 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     }
 
     protected override void OnEnded() => Shard.OnControlEnded(this);
+
+    private void OnReport(RespValue reply)
+    {
+        (Loop.Settings, _reportedAtMs) = (MasterSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
+        if (Shard.Control == this)
+            Shard.Condition = MasterCondition.Read(reply);
+    }
 }

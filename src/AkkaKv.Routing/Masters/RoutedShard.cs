@@ -51,6 +51,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public ControlConnection? Control { get; private set; }
 
+    /// <summary>The last report of this or a former master.</summary>
+    public MasterCondition Condition { get; set; }
+
     /// <summary>The master has another secret, so it is treated like a Redis.</summary>
     public bool RejectsProof { get; private set; }
 

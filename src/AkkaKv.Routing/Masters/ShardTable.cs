@@ -31,6 +31,9 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
+    /// <summary>Whether every master last said that it needs no login.</summary>
+    public bool AreOpen => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.Condition.IsOpen);
+
     /// <summary>The owner of a slot. For a slot that nobody has, some shard says so.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 

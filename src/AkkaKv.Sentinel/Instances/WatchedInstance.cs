@@ -51,6 +51,9 @@ internal abstract class WatchedInstance
     /// <summary>The text of the last INFO, for SENTINEL INFO-CACHE.</summary>
     public string? InfoText { get; set; }
 
+    /// <summary>When that text arrived.</summary>
+    public long InfoAt { get; set; }
+
     public bool IsDown { get; private set; }
 
     public long DownSince { get; private set; }
@@ -113,6 +116,7 @@ internal abstract class WatchedInstance
     {
         RunId = former.RunId;
         InfoText = former.InfoText;
+        InfoAt = former.InfoAt;
         RefreshedAt = former.RefreshedAt;
         StatusAt = former.StatusAt;
         Quorum = former.Quorum;

@@ -118,6 +118,9 @@ public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInp
 /// <summary>SENTINEL RESET matched this master.</summary>
 public sealed record ResetRequested : SentinelInput;
 
+/// <summary>An operator is looking: instances are asked for INFO, unless that has just happened.</summary>
+public sealed record InfoWanted : SentinelInput;
+
 /// <summary>SENTINEL SET changed the settings; the option and the value are what the +set event shows.</summary>
 public sealed record SettingsChanged(MasterSettings Settings, string Option, string Value) : SentinelInput;
 

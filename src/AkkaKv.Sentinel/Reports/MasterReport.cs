@@ -34,6 +34,9 @@ public sealed record MasterReport(
     /// <summary>Of so many data nodes a majority confirms each write; 0: the master answers alone.</summary>
     public int DataNodesCounting { get; init; }
 
+    /// <summary>Whether its quorum may have acknowledged writes whose loss nobody has accepted.</summary>
+    public bool HasPast { get; init; }
+
     /// <summary>Describes the master of a monitor.</summary>
     /// <param name="monitor">The monitor.</param>
     /// <param name="now">Monotonic milliseconds.</param>
@@ -52,11 +55,12 @@ public sealed record MasterReport(
             state.Settings.FailoverTimeoutMs,
             state.Settings.ParallelSyncs,
             string.Join(". ", problems),
-            [InstanceReport.Of(master, now), .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => InstanceReport.Of(replica, now))],
-            [new PeerReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown), .. state.Peers.Select(PeerReport.Of)],
+            [InstanceReport.Of(state, master, now), .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => InstanceReport.Of(state, replica, now))],
+            [new PeerReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown), .. state.Peers.Select(peer => PeerReport.Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
             [.. Enumerable.Reverse(state.Timelines).Select(timeline => FailoverReport.Of(timeline, now))])
         {
             DataNodesCounting = master.Quorum?.Members.Count ?? 0,
+            HasPast = state.MasterEpoch.IsEstablished || (QuorumChoice.Newest(state) is { Epoch: > 0 } marked && !LossPlan.Covers(state, marked)),
         };
     }
 }
@@ -71,7 +75,21 @@ public sealed record MasterReport(
 /// <param name="SilentMs">Since its last valid reply.</param>
 public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown, bool IsInStep, long Offset, int Priority, long SilentMs)
 {
-    internal static InstanceReport Of(WatchedInstance instance, long now)
+    /// <summary>What the sentinel hears from it.</summary>
+    public InstanceContact Contact { get; init; } = new("", 0, false, false, false);
+
+    /// <summary>Whether a failover without a quorum could choose it.</summary>
+    public bool IsPromotable { get; init; }
+
+    internal static InstanceReport Of(MonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
+    {
+        Contact = new InstanceContact(
+            instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsShutOut: true },
+            AwaitsInfo: instance.Link.IsUp && instance.Link.InfoRequestedAt != instance.Link.InfoAnswerAskedAt),
+        IsPromotable = instance is WatchedReplica replica && ReplicaSelection.IsEligible(state, replica),
+    };
+
+    private static InstanceReport Of(WatchedInstance instance, long now)
     {
         var silentMs = Math.Max(0, now - (instance.Link.LastOkReplyAt ?? instance.Link.CreatedAt));
         return instance is WatchedReplica replica
@@ -80,6 +98,9 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
     }
 }
 
+/// <summary>A data node's last INFO, which is empty if it has never answered, and the state of the connection to it.</summary>
+public sealed record InstanceContact(string Info, long InfoAgeMs, bool IsConnected, bool RefusesLogin, bool AwaitsInfo);
+
 /// <summary>A sentinel that watches the same master.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Address">Its RESP port.</param>
@@ -87,6 +108,9 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
 /// <param name="SeesMasterDown">Its opinion of the master.</param>
 public sealed record PeerReport(string Id, HostPort Address, bool IsDown, bool SeesMasterDown)
 {
+    /// <summary>Since its last message.</summary>
+    public long SilentMs { get; init; }
+
     internal static PeerReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 }
 

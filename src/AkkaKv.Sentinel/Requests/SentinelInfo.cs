@@ -44,6 +44,9 @@ public sealed record SentinelFacts(
     /// <summary>What the sentinel says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The release of this program.</summary>
+    public string ProductVersion { get; init; } = "";
+
     /// <summary>The version that it reports.</summary>
     public RedisVersion RedisVersion { get; init; }
 }
@@ -107,6 +110,7 @@ public static class SentinelInfo
         ("uptime_in_seconds", Text(facts.UptimeSeconds)),
         ("uptime_in_days", Text(facts.UptimeSeconds / 86_400)),
         ("executable", facts.Executable),
+        ("akkakv_version", facts.ProductVersion),
         .. facts.ClusterId.Length > 0 ? [("cluster_id", facts.ClusterId)] : Array.Empty<(string, string)>(),
     ];
 

@@ -5,7 +5,16 @@ namespace AkkaKv.Sentinel;
 /// <summary>Takes in what an instance says about itself, by INFO or by its own message.</summary>
 internal sealed class InstanceReports(MonitorState monitor, FailoverMachine failover)
 {
+    private const long RefreshPeriodMs = 500;
+
     private long _nodeTimeoutMs;
+
+    /// <summary>See <see cref="InfoWanted"/>.</summary>
+    public void Refresh()
+    {
+        foreach (var instance in monitor.Instances.Where(instance => monitor.Now - instance.Link.InfoRequestedAt >= RefreshPeriodMs))
+            instance.Link.RequestInfoSoon();
+    }
 
     public void OnInfo(WatchedInstance instance, string text)
     {
@@ -13,6 +22,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         if (!instance.Link.Identify(report.ClusterId))
             return;
         instance.InfoText = text;
+        instance.InfoAt = monitor.Now;
         Apply(instance, report, instance.Link.InfoAnswerAskedAt ?? monitor.Now);
     }
 

@@ -68,7 +68,7 @@ internal sealed class ServerOptions
 
     private static Func<SecretPair>? Follow(string? path, string? first) => path is null || first is null ? null : new PasswordFile(Machine.Real.Disk, path, first).Read;
 
-    private static string? ReadSecret(ParseResult parsed, Option<string?> option)
+    public static string? ReadSecret(ParseResult parsed, Option<string?> option)
     {
         if (parsed.GetValue(option) is not { } path)
             return null;

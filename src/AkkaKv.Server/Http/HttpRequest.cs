@@ -35,6 +35,10 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
     {
         request = default;
         length = received.IndexOf("\r\n\r\n"u8) + 4;
+
+        // A RESP request has no empty line, and its client should not have to wait to learn that this is the wrong port.
+        if (received is [(byte)'*', ..])
+            return HttpReadStatus.Refused;
         if (length < 4)
             return received.Length < LengthMax ? HttpReadStatus.Incomplete : HttpReadStatus.Refused;
         ReadOnlySpan<byte> head = received[..(length - 2)];

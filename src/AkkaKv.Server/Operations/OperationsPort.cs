@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -36,20 +37,23 @@ internal static class OperationsPort
     {
         switch (path)
         {
+            case "/status":
+                return new HttpResponse(200, "application/json", Encoding.UTF8.GetBytes(StatusJson.Write(await node.DiagnoseAsync().ConfigureAwait(false))));
             case "/topology":
                 Task<IReadOnlyList<string>> sentinels = node.AskSentinelsAsync();
                 return new HttpResponse(
                     200, "application/json", TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
             case "/metrics":
                 NodeReport report = await node.InspectAsync().ConfigureAwait(false);
-                return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases))));
+                string cluster = report.Sentinel is null ? "" : ClusterMetrics.Write(await node.DiagnoseAsync().ConfigureAwait(false));
+                return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases)) + cluster));
             case "/health/live":
                 return HttpResponse.Text(200, "alive");
             case "/health/ready":
                 string? problem = NodeHealth.Problem(await node.InspectAsync().ConfigureAwait(false));
                 return problem is null ? HttpResponse.Text(200, "ready") : HttpResponse.Text(503, $"not ready: {settings.Name} {problem}");
             default:
-                return PageFiles.Find(path) ?? HttpResponse.Text(404, "there are /, /topology, /metrics, /health/live and /health/ready");
+                return PageFiles.Find(path) ?? HttpResponse.Text(404, "there are /, /status, /topology, /metrics, /health/live and /health/ready");
         }
     }
 }

@@ -2,6 +2,7 @@ using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Streams;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Sessions;
@@ -193,7 +194,7 @@ internal static class TrustedRouterCommands
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 
-    /// <summary>REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients.</summary>
+    /// <summary>REPORT [id command]…: these clients were active on other connections. The reply has the settings that the router applies to its clients, and then this master's condition.</summary>
     private static void Report(CommandContext context)
     {
         CommandEngine engine = context.Engine;
@@ -213,6 +214,9 @@ internal static class TrustedRouterCommands
             engine.Settings.IdleTimeoutSeconds, engine.Settings.ProtoMaxBulkLength, engine.Settings.QueryBufferLimit,
             normal.HardBytes, normal.SoftBytes, normal.SoftSeconds, pubSub.HardBytes, pubSub.SoftBytes, pubSub.SoftSeconds,
             engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
+            engine.Shard.Refusal is not null ? 1 : 0,
+            engine.Shard is { Refusal: null, WriteRefusal: null } && engine.Replication.GetFacts().Lease is null or { Right: WriteRight.Granted } ? 1 : 0,
+            engine.Access.Find("default") is { IsOpen: true, MayEverything: true } ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);
         foreach (long setting in settings)

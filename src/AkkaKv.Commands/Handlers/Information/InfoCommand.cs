@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
@@ -25,6 +26,12 @@ internal static class InfoCommand
 
     public static void Run(CommandContext context)
     {
+        if (context.Args.Count == 2 && Ascii.EqualsIgnoreCase(context.Args[1], IStatusSource.Section) && context.Engine.Status is { } status)
+        {
+            context.Reply.Verbatim(Encoding.UTF8.GetBytes(status.Describe(isRedacted: false)), "txt"u8);
+            return;
+        }
+
         var chosen = new bool[Sections.Length];
         if (context.Args.Count == 1)
         {

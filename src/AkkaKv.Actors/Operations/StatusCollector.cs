@@ -1,0 +1,72 @@
+using Akka.Actor;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Health;
+using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Operations;
+
+/// <summary>Gathers the facts for a <see cref="Diagnosis"/> when somebody asks. Those who ask at about the same time share one round.</summary>
+internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
+{
+    /// <summary>Longer than a distant client needs to ask again, and shorter than the page's period.</summary>
+    private const long ReuseMs = 750;
+
+    private readonly Lock _gate = new();
+    private Task<Round>? _latest;
+
+    /// <summary>The state of the certificates and secret files of this process.</summary>
+    public CredentialOutlook Credentials => CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+
+    /// <summary>That of the node to which an actor belongs; null in a system without a node.</summary>
+    public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
+
+    /// <summary>Lets the actors of one of the node's systems find it.</summary>
+    public void Register(ActorSystem system) => system.RegisterExtension(new Id(this));
+
+    /// <summary>A recent status.</summary>
+    public async Task<ClusterStatus> GetAsync() => (await FindRound().ConfigureAwait(false)).Status;
+
+    /// <inheritdoc/>
+    public string Describe(bool isRedacted) =>
+        FindRound() is not { IsCompletedSuccessfully: true, Result: var round } ? Section(IStatusSource.Pending) : isRedacted ? round.RedactedSection : round.Section;
+
+    private static string Section(string value) => $"# Status\r\n{IStatusSource.Section}:{value}\r\n";
+
+    private Task<Round> FindRound()
+    {
+        lock (_gate)
+        {
+            if (_latest is null or { IsFaulted: true } or { IsCanceled: true } || (_latest.IsCompletedSuccessfully && clock.MonotonicMs - _latest.Result.EndedAtMs > ReuseMs))
+                _latest = Task.Run(CollectAsync);
+            return _latest;
+        }
+    }
+
+    private async Task<Round> CollectAsync()
+    {
+        var (queries, settings) = (new NodeQueries(node), node.Settings);
+        var views = await queries.GatherViewsAsync().ConfigureAwait(false);
+        var own = await queries.InspectAsync().ConfigureAwait(false);
+        var status = Diagnosis.Of(new StatusFacts(settings.Name, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), own, views)
+        {
+            ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
+            AwaitsCluster = settings.AwaitedCluster is not null,
+            ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name ? name : settings.Name,
+            Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort is > 0 and var port ? port : node.EndPoint?.Port ?? 0),
+        });
+
+        // The texts are made here, so that no thread that serves clients does it.
+        return new Round(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
+    }
+
+    private sealed record Round(ClusterStatus Status, string Section, string RedactedSection, long EndedAtMs);
+
+    private sealed class Id(StatusCollector collector) : ExtensionIdProvider<StatusCollector>
+    {
+        public override StatusCollector CreateExtension(ExtendedActorSystem system) => collector;
+    }
+}

@@ -1,0 +1,16 @@
+namespace AkkaKv.Commands.Host;
+
+/// <summary>Provides <c>INFO akkakv_status</c> at the RESP ports of all roles. Safe from any thread.</summary>
+/// <remarks>The status takes a round trip to the sentinels, and no port may wait for that. So the first request starts it and is told <see cref="Pending"/>, and the client asks again.</remarks>
+public interface IStatusSource
+{
+    /// <summary>The name of the section, and of its only field.</summary>
+    const string Section = "akkakv_status";
+
+    /// <summary>The field's value while there is no recent status.</summary>
+    const string Pending = "pending";
+
+    /// <summary>The text of the section.</summary>
+    /// <param name="isRedacted">Whether addresses and figures are left out, because the client's login could not be checked.</param>
+    string Describe(bool isRedacted);
+}

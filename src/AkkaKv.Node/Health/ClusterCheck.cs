@@ -1,0 +1,130 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>What is wrong with the sentinels, the slot map, and the process that was asked.</summary>
+internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
+{
+    private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
+
+    public IEnumerable<Finding> Run() => cluster.Newest is { } view
+        ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels()]
+        : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
+
+    /// <summary>The process that was asked.</summary>
+    /// <param name="isDown">Whether an outage is known, which explains why a router is not ready.</param>
+    public IEnumerable<Finding> CheckOwn(bool isDown)
+    {
+        var own = facts.Own;
+        if (own.Silent != Settings.RoleSet.None)
+            yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up", "Ask again.") { Subject = facts.Name };
+        if (own is { Router.IsReady: false, IsStopping: false } && !isDown)
+            yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves", "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
+        else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
+            yield return new("router_cut_off", Severity.Down, "This router does not reach all masters", "Check the network to them, and the certificates.") { Subject = facts.Name };
+        if (own.Sentinel is not null)
+            yield break;
+        foreach (var finding in CredentialCheck.Run(CredentialOutlook.Of(own.Data is null ? own.Tls : null, own.HasSecretReloadFailed, facts.NowUnixMs), facts.Name))
+            yield return finding;
+    }
+
+    private Finding DescribeNoSentinel()
+    {
+        if (facts.AwaitsCluster)
+            return new("no_shard", Severity.Down, "This node is not part of a cluster yet", "Run redis-cli --cluster create with all nodes, or add-node.");
+        if (!facts.ExpectsSentinels)
+            return new("no_failover", Severity.Degraded, "This process knows of nothing that would replace a failed master", "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
+        var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true } || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
+        return hasLease
+            ? new("no_sentinel", Severity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
+            : new("no_sentinel", Severity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
+    }
+
+    private IEnumerable<Finding> FindMissingSlots(SentinelOutlook view)
+    {
+        var missing = KeySlot.Count - cluster.Shards.SelectMany(shard => shard.Slots ?? []).Sum(range => range[1] - range[0] + 1);
+        if (view is { MapVersion: 0, NodesPerShard: > 0 } && cluster.Shards.Count == 0)
+        {
+            yield return new("no_shard", Severity.Down, "The cluster has no shard yet", "Start all sentinels and enough data nodes, with the same cluster.seeds and cluster.secret.")
+            {
+                Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes are there",
+            };
+        }
+        else if (view is { HasShards: true, MapVersion: 0 })
+        {
+            yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map", "Start all sentinels and data nodes. The sentinels' logs say which are missing.");
+        }
+        else if (view.HasShards && missing > 0)
+        {
+            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch", "Start that shard's nodes with their files. New nodes in their place begin WITHOUT its keys.")
+            {
+                Subject = $"{missing} of {KeySlot.Count}",
+            };
+        }
+        else if (cluster.Shards.Count == 0)
+        {
+            yield return new("no_shard", Severity.Down, "The sentinels watch no master", "Name one in sentinel.masters, or with SENTINEL MONITOR.");
+        }
+    }
+
+    private IEnumerable<Finding> FindMissingVotes()
+    {
+        foreach (var shard in cluster.Shards)
+        {
+            var (voters, spare) = (cluster.VotersOf(shard), cluster.CountSpareVotes(shard));
+            var running = voters.Count(voter => voter.IsUp);
+            var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
+            Finding? finding = spare switch
+            {
+                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? Severity.Down : Severity.Degraded, "Too few sentinels run", advice),
+                0 => new("no_spare_sentinel", Severity.Degraded, "The loss of one more sentinel would leave too few", advice),
+                _ => null,
+            };
+            if (finding is not null)
+                yield return finding with { Shard = shard.Name, Subject = $"{running} of {voters.Count} are up, {running - spare} needed" };
+            if (!shard.IsDetailed)
+                yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little", "Upgrade them.") { Shard = shard.Name };
+        }
+    }
+
+    private IEnumerable<Finding> CheckSentinels()
+    {
+        var hasDeclared = cluster.Sentinels.Any(sentinel => sentinel.IsDeclared);
+        foreach (var (process, _, isDeclared) in cluster.Sentinels.Where(sentinel => !sentinel.IsUp))
+        {
+            yield return new("sentinel_down", isDeclared || !hasDeclared ? Severity.Degraded : Severity.Warning, "A sentinel is down", "Start it again (akkakv node FILE), or check the network and cluster.secret.")
+            {
+                Subject = process.Name,
+                Commands = [Finding.Kubectl(process.Address, "describe pod")],
+            };
+        }
+
+        foreach (var view in cluster.Views)
+        {
+            foreach (var finding in CheckSentinel(view))
+                yield return finding with { Subject = view.Self.Name };
+            foreach (var finding in CredentialCheck.Run(view.Credentials, view.Self.Name))
+                yield return finding;
+        }
+    }
+
+    private IEnumerable<Finding> CheckSentinel(SentinelOutlook view)
+    {
+        var well = cluster.Shards.SelectMany(shard => shard.Nodes).Where(node => node.State == ProcessState.Ok).Select(node => node.Address).ToHashSet();
+        var unseen = view.Masters.SelectMany(master => master.Nodes).Where(node => (node.RefusesLogin || node.State == "down") && well.Contains(node.Address)).ToList();
+        if (unseen.Exists(node => node.RefusesLogin))
+            yield return new("login_refused", Severity.Degraded, "Data nodes refuse the login of a sentinel", "Give it their password in sentinel.master-defaults.password.");
+        else if (unseen.Count > 0)
+            yield return new("sentinel_cut_off", Severity.Degraded, "A sentinel does not reach data nodes that the others reach", "Check its network and its certificates.");
+        if (view.IsInTilt)
+            yield return new("sentinel_tilt", Severity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)", "This ends by itself. If it recurs, give the sentinel more processor time.");
+        if (view.IsBalancePaused)
+        {
+            yield return new("balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
+            {
+                Commands = [$"akkakv cluster resume {Finding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
+            };
+        }
+    }
+}

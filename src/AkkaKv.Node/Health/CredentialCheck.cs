@@ -1,0 +1,33 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>Whether the certificates or secret files of a process need attention.</summary>
+internal static class CredentialCheck
+{
+    private const string Renew = "Replace the files with renewed ones; the process reloads them by itself.";
+
+    private static readonly string[] Kinds = ["server", "client", "ca"];
+
+    /// <summary>For a data node, by its INFO.</summary>
+    public static IEnumerable<Finding> Run(InfoLines info)
+    {
+        var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
+        return Run(new CredentialOutlook(info["tls_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["tls_reload_failed"] == "1"));
+    }
+
+    /// <summary>For a sentinel or a router.</summary>
+    public static IEnumerable<Finding> Run(CredentialOutlook certificates, string process) =>
+        Run(certificates).Select(finding => finding with { Subject = finding.Subject is { } detail ? $"{process} ({detail})" : process });
+
+    private static IEnumerable<Finding> Run(CredentialOutlook certificates)
+    {
+        var hours = certificates.SecondsLeft / 3600;
+        if (certificates is { ExpiresSoon: true, SecondsLeft: <= 0 })
+            yield return new("certificate_expired", Severity.Degraded, "A certificate has expired, so new connections fail", Renew);
+        else if (certificates.ExpiresSoon)
+            yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon", Renew) { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
+        if (certificates.HasReloadFailed)
+            yield return new("reload_failed", Severity.Warning, "Changed certificate or secret files cannot be used", "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
+    }
+}

@@ -1,0 +1,71 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The health is that of the worst problem, and missing knowledge is a problem.</summary>
+internal static class Diagnosis
+{
+    public static ClusterStatus Of(StatusFacts facts)
+    {
+        var cluster = new SeenCluster(facts);
+        var (check, zones) = (new ClusterCheck(facts, cluster), new ZoneCheck(cluster));
+        List<Finding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
+        findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
+
+        var (problems, byShard) = (Finding.Group(findings), findings.ToLookup(finding => finding.Shard));
+        ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
+        return new ClusterStatus(
+            HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, ProcessStatistics.ProductVersion, facts.NowUnixMs, problems,
+            cluster.Newest is null && facts.ExpectsSentinels ? Figures.Unknown : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
+            zones.Zones,
+            shards,
+            [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareStatus(spare.Address, zones.Of(spare)))],
+            [.. cluster.Sentinels.Select(one => new SentinelStatus(one.Process.Name, one.Process.Address, zones.Of(one), one.IsUp ? ProcessState.Ok : ProcessState.Down))],
+            [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, SeenShard.ParseSlots(move.Slots)))],
+            History.Failovers(facts),
+            History.Events(facts),
+            facts.Own.Data is { } data ? Describe(new InfoLines(data.Info)) : null);
+    }
+
+    /// <summary>No client misses a shard without slots.</summary>
+    private static IEnumerable<Finding> Check(SeenShard shard, SeenCluster cluster) =>
+        from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
+        select shard.IsInUse || finding.Severity != Severity.Down ? finding : new Finding(
+            "empty_shard", Severity.Degraded, "A shard without slots does not serve", "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
+        {
+            Shard = shard.Name,
+            Subject = shard.Name,
+        };
+
+    private static HealthLevel HealthOf(IEnumerable<Finding> findings) => (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
+
+    private static string Summarize(Problem[] problems, ShardStatus[] shards, int zones)
+    {
+        var serving = shards.Length == 1 ? "The master serves" : $"All {shards.Length} shards serve";
+        if (problems is not [{ Severity: not Severity.Warning } worst, ..])
+            return $"{serving}, and would survive the loss of any one {(zones > 1 ? "process or zone" : "process")}.";
+        var down = shards.Count(shard => shard.Health == HealthLevel.Down);
+        var reason = char.ToLowerInvariant(worst.Headline[0]) + worst.Headline[1..];
+        return down > 0 && shards.Length > 1 ? $"{down} of {shards.Length} shards {(down == 1 ? "is" : "are")} down: {reason}."
+            : worst.Severity == Severity.Down || shards.Length == 0 || worst.Kind == "unknown" ? $"{worst.Headline}."
+            : $"{serving}, but {reason}.";
+    }
+
+    /// <summary>A sum is unknown if one of its parts is, and there is no limit of memory if one master has none.</summary>
+    private static Figures Sum(ShardStatus[] shards)
+    {
+        var requests = Total(shard => shard.RequestsPerSecond);
+        var latency = requests > 0 ? Total(shard => shard.LatencyUs * shard.RequestsPerSecond) / requests : Total(shard => shard.LatencyUs) / Math.Max(1, shards.Length);
+        var limit = shards.Any(shard => shard.MaxMemoryBytes == 0) ? 0 : Total(shard => shard.MaxMemoryBytes);
+        return new Figures(Total(shard => shard.Keys), Total(shard => shard.MemoryBytes), limit, requests, latency, Total(shard => shard.Clients));
+
+        long? Total(Func<ShardStatus, long?> figure) => shards.Length == 0 ? null : shards.Select(figure).Aggregate((sum, part) => sum + part);
+    }
+
+    private static ProcessStatus Describe(InfoLines info)
+    {
+        var (keys, memory, maxMemory, requests, _, clients) = SeenNode.FiguresOf(info);
+        return new ProcessStatus(keys, memory, maxMemory, requests, clients, (long)info.Number("keyspace_hits"), (long)info.Number("keyspace_misses"), (long)info.Number("uptime_in_seconds"));
+    }
+}

@@ -1,0 +1,114 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>What is wrong with one data node.</summary>
+internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster cluster)
+{
+    /// <summary>Clients' buffers come and go, so a node that refuses writes can be seen just below its limit.</summary>
+    private const double Full = 0.99;
+
+    private const double NearlyFull = 0.9;
+    private const long SilentSecondsMax = 5;
+    private const long Megabyte = 1024 * 1024;
+
+    private InfoLines Info => node.Info;
+
+    public IEnumerable<Finding> Run() =>
+        from finding in new[] { node.Answers ? FindBadReplication() : DescribeSilence(), FindDiskError(), FindFullMemory(), FindClientLimit(), FindStrayKeys() }
+            .OfType<Finding>().Concat(CredentialCheck.Run(Info))
+        select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
+
+    private Finding DescribeSilence()
+    {
+        if (node.Seen.RefusesLogin)
+            return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
+        if (!node.IsMaster && !shard.Counts(node))
+        {
+            return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Start it, or have the sentinels forget it.")
+            {
+                Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
+            };
+        }
+
+        if (node.Seen.IsConnected && !node.CountsAsDown)
+            return new("node_silent", Severity.Degraded, "A data node does not answer INFO", "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
+        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which takes its place while the shard has a majority." : "";
+        return new("node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
+        {
+            Commands = [Finding.Kubectl(node.Address, "describe pod")],
+        };
+    }
+
+    private Finding? FindBadReplication()
+    {
+        if (node.IsMaster || shard.Master.State != ProcessState.Ok)
+            return null;
+        if (Info["master_link_status"] == "down" && Info["master_sync_in_progress"] != "1" && !node.IsLoading && shard.FindAttached(node) is null)
+        {
+            var advice = shard.Master.Info.Number("acl_access_denied_auth") > 0
+                ? "The master has refused logins: check replication.master-password. The replica's log has the reason."
+                : "If this lasts, check the network, replication.master-password and the certificates. The replica's log has the reason.";
+            return new("link_down", Severity.Degraded, "A replica has no link to its master", advice) { Commands = [Finding.Kubectl(node.Address, "logs")] };
+        }
+
+        if (node.CountsAsDown)
+            return new("node_down", Severity.Degraded, "A replica answers PING with an error", "The command shows it.") { Commands = [Cli("ping")] };
+        if (node.State == ProcessState.Syncing)
+            return new("node_syncing", Severity.Degraded, "A replica is catching up", "Wait for it. The command shows its progress.") { Commands = [Cli("info", "replication")] };
+        if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
+            return new("link_down", Severity.Degraded, "A replica has stopped confirming its master's writes", "Check the network between them.");
+        return Info["slave_data_may_differ"] == "1"
+            ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, makes it load everything anew.")
+            : null;
+    }
+
+    private Finding? FindDiskError()
+    {
+        if (Info["aof_last_write_status"] == "err")
+            return Describe("append-only file", stopsWrites: true, retry: null);
+        if (Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal))
+            return Describe("quorum.json", stopsWrites: true, retry: null);
+
+        // Whether a failed save stops writes depends on settings that INFO does not show.
+        if (Info["rdb_last_bgsave_status"] == "err")
+            return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
+        return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
+
+        Finding Describe(string file, bool stopsWrites, string? retry) =>
+            new("disk_error", stopsWrites && node.IsMaster ? Severity.Down : Severity.Degraded, "A data node cannot write to its disk", "Free some space or repair the disk. The node's log has the error.")
+            {
+                Subject = file,
+                Commands = [retry],
+            };
+    }
+
+    private Finding? FindFullMemory()
+    {
+        var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
+        var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? SeenNode.Count(Info, "expires") > 0 : policy != "noeviction";
+        if (!node.IsMaster || limit == 0 || canEvict || used < NearlyFull * limit)
+            return null;
+        var (kind, severity, headline) = used >= Full * limit
+            ? ("memory_full", Severity.Down, "Memory is full and nothing can be evicted, so writes are refused")
+            : ("memory_low", Severity.Warning, "Memory is nearly full and nothing can be evicted");
+        var raised = $"{(long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte)}mb";
+        return new(kind, severity, headline, "Add a shard, or raise max-memory if the machines have room. The command raises it until the next start.")
+        {
+            Commands = [.. shard.Nodes.Where(one => one.Answers).Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", raised))],
+        };
+    }
+
+    private Finding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
+        ? new("client_limit", Info.Number("connected_clients") >= limit ? Severity.Degraded : Severity.Warning, "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")
+        {
+            Commands = [Cli("config", "set", "maxclients", $"{2 * limit}")],
+        }
+        : null;
+
+    private Finding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
+        ? new("stray_keys", Severity.Warning, "A master holds keys of slots that it does not own", "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.") { Subject = $"{count}" }
+        : null;
+
+    private string? Cli(params string[] words) => Finding.RedisCli(node.Address, words);
+}

@@ -1,0 +1,73 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>The views of all sentinels, merged into one.</summary>
+internal sealed class SeenCluster
+{
+    /// <summary>Two of the longest periods between hellos; <c>down-after</c> may be much longer.</summary>
+    private const long PeerSilenceMaxMs = 4_000;
+
+    public SeenCluster(StatusFacts facts)
+    {
+        Views = facts.Views.Any(view => view.Self.Id.Length > 0) ? [.. facts.Views.Where(view => view.Self.Id.Length > 0).OrderBy(view => view.Self.Name, StringComparer.Ordinal)] : facts.Views;
+        Newest = Views.MaxBy(view => (view.MapVersion, view.Masters.Length));
+        Shards = Newest is null && facts is { Own.Data: { } data, ShardName: { } name }
+            ? [SeenShard.OfOwn(name, facts.Address.ToString(), data.Info)]
+            : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length).ThenBy(shard => shard.Name, StringComparer.Ordinal)];
+        Sentinels = FindSentinels();
+    }
+
+    /// <summary>Those of earlier releases count only if there are no others.</summary>
+    public IReadOnlyList<SentinelOutlook> Views { get; }
+
+    /// <summary>The view with the newest slot map; null if no sentinel has answered.</summary>
+    public SentinelOutlook? Newest { get; }
+
+    public IReadOnlyList<SeenShard> Shards { get; }
+
+    public IReadOnlyList<SeenSentinel> Sentinels { get; }
+
+    /// <summary>A sentinel that takes commands.</summary>
+    public string? SentinelAddress => Sentinels.FirstOrDefault(sentinel => sentinel.IsUp)?.Process.Address;
+
+    /// <summary>The sentinels that vote about a shard, dead ones included.</summary>
+    public List<SeenSentinel> VotersOf(SeenShard shard) => Sentinels.Any(sentinel => sentinel.IsDeclared)
+        ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
+        : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
+
+    /// <summary>How many more sentinels there are than a failover needs, after the loss of some.</summary>
+    public int CountSpareVotes(SeenShard shard, Func<SeenSentinel, bool>? isLost = null)
+    {
+        var voters = VotersOf(shard);
+        return voters.Count(voter => voter.IsUp && isLost?.Invoke(voter) != true) - Math.Max(shard.Seen.Quorum, (voters.Count / 2) + 1);
+    }
+
+    private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
+
+    /// <summary>Of the views with the newest master the median counts, and of two the worse one: a single sentinel that is cut off does not make a shard look dead.</summary>
+    private SeenShard Choose(IEnumerable<MasterOutlook> views)
+    {
+        var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new SeenShard(view))
+            .OrderByDescending(shard => (shard.Master.State == ProcessState.Ok, shard.Nodes.Count(node => node.State == ProcessState.Ok))).ToList();
+        var chosen = ranked[ranked.Count / 2];
+        var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Seen).Slots;
+        chosen.Slots = slots is null ? null : SeenShard.ParseSlots(slots);
+        return chosen;
+    }
+
+    private List<SeenSentinel> FindSentinels()
+    {
+        var peers = Views.SelectMany(view => view.Masters).SelectMany(master => master.Sentinels).ToLookup(KeyOf);
+        var answered = Views.Select(view => view.Self).Where(self => self.Id.Length > 0).ToList();
+        var declared = Views.SelectMany(view => view.Voters).OrderByDescending(voter => voter.Address.Length > 0).ToList();
+        var known = answered.Concat(declared).Concat(peers.Select(peer => new ProcessOutlook(peer.Key, peer.First().Address, "", "")));
+        return [.. known.DistinctBy(process => process.Id).OrderBy(process => process.Name, StringComparer.Ordinal).Select(process => new SeenSentinel(
+            process.Address.Length > 0 ? process : process with { Address = peers[process.Id].FirstOrDefault()?.Address ?? "" },
+            IsUp: answered.Contains(process) || peers[process.Id].Any(peer => peer is { IsDown: false, SilentMs: <= PeerSilenceMaxMs }),
+            IsDeclared: declared.Exists(voter => voter.Id == process.Id)))];
+    }
+}
+
+/// <summary>A sentinel, and whether it is one of <c>sentinel.voters</c>.</summary>
+internal sealed record SeenSentinel(ProcessOutlook Process, bool IsUp, bool IsDeclared);

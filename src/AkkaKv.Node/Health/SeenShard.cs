@@ -1,0 +1,101 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>A master with its replicas, as one sentinel or the data node itself sees them.</summary>
+internal sealed class SeenShard
+{
+    private readonly AttachedReplica[] _attached;
+
+    public SeenShard(MasterOutlook seen)
+    {
+        List<SeenNode> nodes = [.. seen.Nodes.Select(node => new SeenNode(node))];
+        Seen = seen;
+        Master = nodes.Find(node => node.IsMaster) ?? new SeenNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
+        Members = nodes.Where(node => node.Quorum is not null).MaxBy(node => (node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
+
+        // Sentinels do not know a member that has never run.
+        var missing = IsWatched ? Members.Except(nodes.SelectMany(node => (string[])[node.MemberName, node.Address])) : [];
+        var replicas = nodes.Where(node => node != Master).Concat(missing.Select(name => new SeenNode(new InstanceOutlook(name, IsMaster: false, "down", 0))));
+        Nodes = [Master, .. replicas.OrderBy(node => node.Address, StringComparer.Ordinal)];
+        _attached = [.. SeenNode.ReplicasIn(Master.Info)];
+    }
+
+    public MasterOutlook Seen { get; }
+
+    public string Name => Seen.Name;
+
+    public SeenNode Master { get; }
+
+    /// <summary>The master first.</summary>
+    public IReadOnlyList<SeenNode> Nodes { get; }
+
+    /// <summary>The nodes of its quorum; empty if it has none.</summary>
+    public IReadOnlyList<string> Members { get; }
+
+    public bool HasQuorum => Members.Count > 0;
+
+    public int Majority => (Members.Count / 2) + 1;
+
+    /// <summary>Whether this is a sentinel's view.</summary>
+    public bool IsWatched => Seen.Sentinels.Length > 0;
+
+    /// <summary>Whether the view has the nodes' INFO, which sentinels of earlier releases do not send.</summary>
+    public bool IsDetailed => Nodes.Any(node => node.Seen.Info is not null);
+
+    /// <summary>Its slots by the newest map; null in a cluster without shards.</summary>
+    public int[][]? Slots { get; set; }
+
+    /// <summary>Whether clients need it. A shard that is joining or leaving has no slots.</summary>
+    public bool IsInUse => Slots is not [];
+
+    /// <summary>How many members the master hears, itself included; null if it does not say.</summary>
+    public int? Present => int.TryParse(Master.Info["quorum_nodes_present"].Split('/')[0], out var present) ? present : null;
+
+    /// <summary>Reads ranges with blanks between them.</summary>
+    public static int[][] ParseSlots(string text) =>
+        [.. text.Split(' ').Select(word => SlotRange.TryParse(word, out var range) ? new[] { range.First, range.Last } : null).OfType<int[]>()];
+
+    /// <summary>What a data node knows by itself: its master, or its replicas.</summary>
+    public static SeenShard OfOwn(string name, string address, string infoText)
+    {
+        var info = new InfoLines(infoText);
+        var isMaster = info["role"] != "slave";
+        var master = isMaster ? address : info.Address("master_host", "master_port").ToString();
+        List<InstanceOutlook> nodes = [new(address, isMaster, "ok", 0) { Info = infoText, IsConnected = true }];
+        if (!isMaster)
+            nodes.Add(new(master, IsMaster: true, info["master_link_status"] == "up" || info["master_sync_in_progress"] == "1" ? "ok" : "down", 0));
+        nodes.AddRange(SeenNode.ReplicasIn(info).Select(replica => new InstanceOutlook(replica.Address, IsMaster: false, replica.IsOnline ? "ok" : "behind", replica.Offset)));
+        return new SeenShard(new MasterOutlook(name, null, "ok", master, 0, 0, "", 0, [.. nodes], [], []));
+    }
+
+    public bool Counts(SeenNode node) => !HasQuorum || Members.Contains(node.MemberName);
+
+    public AttachedReplica? FindAttached(SeenNode node) => Array.Find(_attached, replica => replica.Address == node.Address);
+
+    /// <summary>Whether the data nodes that are well now could go on without some of them.</summary>
+    public bool Survives(Func<SeenNode, bool> isLost)
+    {
+        var left = Nodes.Where(node => node.State == ProcessState.Ok && Counts(node) && !isLost(node));
+        return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Seen.IsPromotable);
+    }
+
+    public ShardStatus Describe(HealthLevel health, ZoneCheck zones)
+    {
+        var (keys, memory, maxMemory, requests, latency, clients) = SeenNode.FiguresOf(Master.Info);
+        NodeSummary[] nodes =
+            [.. Nodes.Select(node => new NodeSummary(node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
+        return new ShardStatus(
+            Name, health, Slots ?? [], HasQuorum ? Members.Count : Seen.DataNodesCounting, IsWatched ? Seen.Epoch : null, IsWatched ? Seen.Quorum : null, nodes,
+            keys, memory, maxMemory, requests, latency, clients);
+    }
+
+    /// <summary>The master's INFO has both offsets at one moment, but without a quorum replicas confirm only once a second. So the replica's own offset counts where it is further.</summary>
+    private long? LagOf(SeenNode node) =>
+        node.State == ProcessState.Down ? null
+        : node.IsMaster ? 0
+        : FindAttached(node) is { IsOnline: true } attached && Master.Info.Integer("master_repl_offset") is { } offset
+            ? Math.Max(0, offset - Math.Max(attached.Offset, node.Info.Integer("slave_repl_offset") ?? 0))
+            : null;
+}

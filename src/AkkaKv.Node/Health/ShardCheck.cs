@@ -1,0 +1,122 @@
+namespace AkkaKv.Node.Health;
+
+/// <summary>Whether a shard serves, and whether it would survive the loss of its master.</summary>
+internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
+{
+    private const string LossAdvice = "Only if their data are gone for good, start empty nodes at their addresses and accept the loss. "
+        + "The command shows the plan; without its last word it LOSES the acknowledged writes that the remaining nodes lack.";
+
+    private SeenNode Master => shard.Master;
+
+    private string? LossPlan => Finding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
+
+    public IEnumerable<Finding> Run() =>
+        from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<Finding>()
+        select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
+
+    /// <summary>The first reason why clients are refused. The later ones follow from the earlier ones.</summary>
+    private Finding? FindOutage()
+    {
+        if (Master.Seen.RefusesLogin)
+            return new("master_unknown", Severity.Down, "The sentinels cannot watch the master", "Correct their login first.");
+        if (shard is { IsWatched: true, HasQuorum: true } && FindLostMajority() is { } lost)
+            return lost;
+        if (Master.State == ProcessState.Down || Master.Info["role"] == "slave")
+            return DescribeLostMaster();
+        if (Master.IsLoading)
+            return new("loading", Severity.Down, "The master is loading its data, or waits to hear from the sentinels", "It serves when it is done.");
+        if (Master.Info["write_lease"] is "lost" or "awaited")
+            return new("no_lease", Severity.Down, "The master has no lease and refuses writes", "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
+        if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
+        {
+            return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes", "If this lasts, check the network between them, and replication.master-password.")
+            {
+                Commands = [Finding.RedisCli(Master.Address, "info", "replication")],
+            };
+        }
+
+        return Master.Info["min_slaves_good_slaves"] == "0"
+            ? new("too_few_replicas", Severity.Down, "The master refuses writes because of min-replicas-to-write", "Start its replicas.")
+            : null;
+    }
+
+    private Finding? FindLostMajority()
+    {
+        // A master that hears its majority serves, even if the sentinels do not reach the replicas.
+        if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
+            return null;
+        var running = shard.Nodes.Where(node => node.Answers && shard.Counts(node)).ToList();
+        if (running.Count < shard.Majority)
+        {
+            return new("no_majority", Severity.Down, "No majority of the data nodes runs", $"Start the missing nodes with their files. {LossAdvice}")
+            {
+                Subject = $"{running.Count} of {shard.Members.Count}",
+                Commands = [LossPlan],
+            };
+        }
+
+        // A serving master brings the others up to date by itself, and a node that loads may turn out to have everything.
+        var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
+        if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
+            return null;
+        return new("data_loss", Severity.Down, "A majority may have lost writes, so the shard waits for your decision", $"First start every node that still has its files. {LossAdvice}")
+        {
+            Commands = [LossPlan],
+        };
+    }
+
+    private Finding DescribeLostMaster() =>
+        !shard.IsWatched ? new("master_down", Severity.Down, "This replica has no link to its master", "Start the master, or check the network and replication.master-password.")
+        : cluster.CountSpareVotes(shard) < 0 ? new("master_down", Severity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
+        : shard.Nodes.Any(node => !node.IsMaster && node.Answers && (shard.HasQuorum || node.Seen.IsPromotable || !shard.IsDetailed))
+            ? new("master_down", Severity.Down, "The master is down or does not answer", "The sentinels replace it after down-after. If they do not, their logs say why.")
+        : new("master_down", Severity.Down, "The master is down, and no replica can take over", "Start the shard's nodes with their files.");
+
+    private Finding? FindWeakness()
+    {
+        if (!shard.IsWatched || !shard.IsDetailed)
+            return null;
+        if (!shard.Survives(node => node.IsMaster))
+            return shard.HasQuorum ? DescribeThinQuorum() : DescribeMissingReplica();
+        if (shard.Present <= shard.Majority)
+            return new("no_failover", Severity.Degraded, "The master hears only a bare majority of its data nodes", "Check the network between them.");
+
+        // For example, sentinels that all answer here but do not hear each other.
+        return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
+            ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master", "Check the network between them. The command shows their reason.")
+            {
+                Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "ckquorum", shard.Name)],
+            }
+            : null;
+    }
+
+    private Finding DescribeThinQuorum() => new(
+        "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
+        shard.Members.Count > shard.Majority ? "Stop no other node there until all are back." : "Add nodes to replication.quorum.nodes until there are three.");
+
+    private Finding DescribeMissingReplica() => new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
+    {
+        Commands = [Finding.RedisCli(shard.Nodes.FirstOrDefault(node => node.Info["slave_priority"] == "0")?.Address, "config", "set", "replica-priority", "100")],
+    };
+
+    private Finding? FindFailedElections()
+    {
+        var failed = (
+            from view in cluster.Views
+            from master in view.Masters
+            where master.Name == shard.Name && Master.State == ProcessState.Down
+            from attempt in master.Failovers
+            where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != History.Switched
+            orderby attempt.Epoch descending
+            select (view.Self.Address, attempt.Outcome)).ToList();
+        return failed.Count < 2 ? null : new("elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "They go on by themselves. Mend the shard's other problems.")
+        {
+            Subject = $"{failed.Count} times, last {failed[0].Outcome}",
+            Commands = [Finding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],
+        };
+    }
+
+    private Finding? FindMissingQuorum() => shard is { IsWatched: true, IsDetailed: true, HasQuorum: false, Master.State: ProcessState.Ok }
+        ? new("no_quorum", Severity.Warning, "Replication is asynchronous, so a failover can lose the latest writes", "To lose none, set replication.quorum.nodes on three data nodes.")
+        : null;
+}

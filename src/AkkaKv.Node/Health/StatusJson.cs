@@ -1,0 +1,40 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>Writes and reads a <see cref="ClusterStatus"/>.</summary>
+public static class StatusJson
+{
+    private static readonly StatusTypes Types = new(new JsonSerializerOptions
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        Converters = { Words<HealthLevel>(), Words<Severity>(), Words<ProcessState>() },
+    });
+
+    /// <summary>The document on one line.</summary>
+    public static string Write(ClusterStatus status) => JsonSerializer.Serialize(status, Types.ClusterStatus);
+
+    /// <summary>Null if the text is no such document.</summary>
+    public static ClusterStatus? TryRead(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, Types.ClusterStatus);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static JsonStringEnumConverter<T> Words<T>()
+        where T : struct, Enum => new(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
+}
+
+[JsonSerializable(typeof(ClusterStatus), GenerationMode = JsonSourceGenerationMode.Metadata)]
+internal sealed partial class StatusTypes : JsonSerializerContext;

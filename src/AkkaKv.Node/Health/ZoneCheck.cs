@@ -1,0 +1,75 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>What the loss of each zone would do, counting only the processes that are well now.</summary>
+internal sealed class ZoneCheck
+{
+    private readonly SeenCluster _cluster;
+    private readonly bool _hasNames;
+    private readonly List<(SeenShard Shard, string Zone, bool ByData, bool BySentinels)> _risks;
+
+    public ZoneCheck(SeenCluster cluster)
+    {
+        var nodes = cluster.Shards.SelectMany(shard => shard.Nodes).ToList();
+        _cluster = cluster;
+        _hasNames = nodes.Exists(node => node.Zone.Length > 0) || cluster.Sentinels.Any(sentinel => sentinel.Process.Zone.Length > 0);
+        _risks =
+        [
+            .. from shard in cluster.Shards
+               where shard is { IsWatched: true, IsDetailed: true, IsInUse: true }
+               from zone in shard.Nodes.Where(node => node.Answers).Select(Of).Union(cluster.VotersOf(shard).Where(voter => voter.IsUp).Select(Of))
+               let byData = !shard.Survives(node => Of(node) == zone)
+               let bySentinels = LacksSentinels(shard, zone)
+               where byData || bySentinels
+               select (shard, zone, byData, bySentinels),
+        ];
+        var (byZone, sentinels, stopped) = (nodes.ToLookup(Of), cluster.Sentinels.ToLookup(Of), _risks.ToLookup(risk => risk.Zone, risk => risk.Shard.Name));
+        Zones = [.. nodes.Select(Of).Union(cluster.Sentinels.Select(Of)).Where(name => name.Length > 0).Order(StringComparer.Ordinal).Select(name => new ZoneStatus(
+            name, byZone[name].Count(), byZone[name].Count(node => node.State == ProcessState.Down), byZone[name].Count(node => node.IsMaster), sentinels[name].Count(), [.. stopped[name]]))];
+    }
+
+    public ZoneStatus[] Zones { get; }
+
+    public string Of(SeenNode node) => Of(node.Zone, node.Address, isHeard: node.Seen.Info is { Length: > 0 });
+
+    public string Of(SeenSentinel sentinel) => Of(sentinel.Process.Zone, sentinel.Process.Address, sentinel.IsUp);
+
+    public string Of(ProcessOutlook spare) => Of(spare.Zone, spare.Address, isHeard: true);
+
+    public IEnumerable<Finding> Run()
+    {
+        if (Zones is [var only] && _risks.Count > 0)
+        {
+            yield return new("single_zone", Severity.Warning, "Everything runs in one zone", "To survive its loss, spread data nodes and sentinels over three, and name them in akkakv.zone.") { Subject = only.Name };
+            yield break;
+        }
+
+        // Where the loss of a single process would stop the shard, that is reported already.
+        foreach (var (shard, zone, byData, bySentinels) in _risks)
+        {
+            if (byData && shard.Survives(node => node.IsMaster))
+            {
+                var advice = _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement." : "Spread each shard's nodes over three zones.";
+                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard", advice) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
+            }
+
+            if (bySentinels && _cluster.CountSpareVotes(shard) > 0)
+                yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone", "Spread them over three zones, and name these in akkakv.zone.") { Shard = shard.Name, Subject = zone };
+        }
+    }
+
+    /// <summary>A failover needs the sentinels' quorum. A master that stays needs only their majority, and only for a lease.</summary>
+    private bool LacksSentinels(SeenShard shard, string zone)
+    {
+        var voters = _cluster.VotersOf(shard);
+        return Of(shard.Master) == zone
+            ? _cluster.CountSpareVotes(shard, voter => Of(voter) == zone) < 0
+            : shard.Master.Info["write_lease"].Length > 0 && voters.Count(voter => voter.IsUp && Of(voter) != zone) <= voters.Count / 2;
+    }
+
+    /// <summary>Without a name the host is the zone. Where others have names, a process that was never heard probably has one too, which is unknown.</summary>
+    private string Of(string zone, string address, bool isHeard) =>
+        zone.Length == 0 && (isHeard || !_hasNames) && HostPort.TryParse(address, out var parsed) ? parsed.Host : zone;
+}

@@ -1,0 +1,23 @@
+using AkkaKv.Routing.Masters;
+
+namespace AkkaKv.Routing;
+
+/// <summary>The masters with slots, as a router sees them.</summary>
+/// <param name="Unreached">How many it cannot connect to.</param>
+/// <param name="RefuseAll">All others refuse reads and writes.</param>
+/// <param name="TakeWrites">All say that they take writes.</param>
+/// <param name="IsPending">Newer answers are on their way.</param>
+public readonly record struct MasterSurvey(int Unreached, bool RefuseAll, bool TakeWrites, bool IsPending)
+{
+    internal static MasterSurvey Of(List<RoutedShard> shards)
+    {
+        var reached = shards.FindAll(shard => shard is { IsUp: true, Control.IsUsable: true });
+        var asked = reached.FindAll(shard => shard.Control!.Refresh());
+        var conditions = reached.ConvertAll(shard => shard.Control!.IsTrusted ? shard.Condition : default);
+        return new MasterSurvey(
+            shards.Count(shard => !shard.MayConnect),
+            RefuseAll: reached.Count > 0 && conditions.TrueForAll(master => master.RefusesAll),
+            TakeWrites: reached.Count == shards.Count && conditions.TrueForAll(master => master.TakesWrites),
+            IsPending: asked.Count > 0);
+    }
+}

@@ -1,0 +1,92 @@
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Commands.Host;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
+
+namespace AkkaKv.Server.Health;
+
+/// <summary>Fetches the status from one address and connects to no other, so a forwarded port is enough.</summary>
+/// <param name="tls">The certificates for a RESP port; null: without TLS.</param>
+/// <param name="login">The request that logs in; empty: none.</param>
+internal sealed class StatusClient(TlsContext? tls, string[] login)
+{
+    private const int DocumentBytesMax = 64 * 1024 * 1024;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The document.</summary>
+    /// <exception cref="AdminException">There is none.</exception>
+    public async Task<string> FetchAsync(string address)
+    {
+        var url = Uri.TryCreate(address, UriKind.Absolute, out var parsed) && parsed is { Scheme: "http" or "https", UserInfo: "" } ? parsed : null;
+        HostPort port = default;
+
+        // The text is not repeated, because a URL may hold a password.
+        if (url is null && (address.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(address, out port)))
+            throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");
+        using var deadline = new CancellationTokenSource(Patience);
+        try
+        {
+            return (url is null ? await TryRespAsync(port, deadline.Token).ConfigureAwait(false) : null)
+                ?? await GetAsync(url ?? new Uri($"http://{port}/"), deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is HttpRequestException || Connector.IsFailure(e))
+        {
+            throw new AdminException(e switch
+            {
+                ConnectException => e.Message,
+                _ when deadline.IsCancellationRequested => $"{address}: no answer within {Patience.TotalSeconds:0} s",
+                HttpRequestException { StatusCode: null } when url is null => $"{address} answers neither RESP nor HTTP. A port with TLS needs --ca-file",
+                _ => $"{address}: {e.Message}",
+            });
+        }
+    }
+
+    private static async Task<string> GetAsync(Uri url, CancellationToken cancel)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false }) { MaxResponseContentBufferSize = DocumentBytesMax };
+        var path = url.GetLeftPart(UriPartial.Path).TrimEnd('/');
+        return await http.GetStringAsync(url.Segments[^1].TrimEnd('/') == "status" ? path : $"{path}/status", cancel).ConfigureAwait(false);
+    }
+
+    private static bool NeedsLogin(RespValue reply) => reply.IsError && reply.Text.Split(' ')[0] is "NOAUTH" or "NOPERM";
+
+    /// <summary>Null if the port does not speak RESP.</summary>
+    private async Task<string?> TryRespAsync(HostPort address, CancellationToken cancel)
+    {
+        using var client = await RespClient.ConnectAsync(address, tls, cancel).ConfigureAwait(false);
+        RespValue reply;
+        try
+        {
+            reply = await AskAsync().ConfigureAwait(false);
+        }
+        catch (IOException) when (tls is null)
+        {
+            return null;
+        }
+
+        // The login waits until it is asked for, because a router without masters cannot answer it.
+        for (var mayLogIn = login.Length > 0; ; reply = await AskAsync().ConfigureAwait(false))
+        {
+            if (NeedsLogin(reply) && mayLogIn)
+            {
+                (reply, mayLogIn) = (await client.CallAsync(cancel, login).ConfigureAwait(false), false);
+                if (!reply.IsError)
+                    continue;
+            }
+
+            if (reply.IsError)
+                throw new AdminException($"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
+            var value = new InfoLines(reply.Text)[IStatusSource.Section];
+            if (value != IStatusSource.Pending)
+                return value.Length > 0 ? value : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+        }
+
+        Task<RespValue> AskAsync() => client.CallAsync(cancel, "INFO", IStatusSource.Section);
+    }
+}

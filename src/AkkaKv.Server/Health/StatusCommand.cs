@@ -1,0 +1,65 @@
+using System.CommandLine;
+using AkkaKv.Node.Health;
+using AkkaKv.Server.Administration;
+using AkkaKv.Server.Backups;
+using AkkaKv.Server.CommandLine;
+
+namespace AkkaKv.Server.Health;
+
+/// <summary><c>akkakv status ADDRESS</c>: the cluster on one screen. The exit code is its <see cref="HealthLevel"/>, or <see cref="Unknown"/>.</summary>
+internal sealed class StatusCommand
+{
+    /// <summary>The command's word.</summary>
+    public const string Name = "status";
+
+    /// <summary>The exit code when there is no status, for whatever reason.</summary>
+    public const int Unknown = 3;
+
+    private const int DefaultWidth = 120;
+    private const int WidthMin = 60;
+
+    private readonly Argument<string> _address = new("ADDRESS") { Description = "host:port of any router, data node, sentinel or HTTP port, or an HTTP URL." };
+    private readonly Option<bool> _json = new("--json") { Description = "Print the document of GET /status." };
+    private readonly Option<bool> _all = new("--all") { Description = "List every shard, node and command." };
+    private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", HelpName = "name" };
+    private readonly Option<string?> _passwordFile = new("--password-file") { Description = "A file with the password. The default is $REDISCLI_AUTH.", HelpName = "file" };
+    private readonly Command _command;
+    private readonly TlsOptions _tls;
+
+    private StatusCommand()
+    {
+        _command = new(Name, "Show the cluster and its problems. Exit code: 0 healthy, 1 degraded, 2 down, 3 unknown.") { _address, _json, _all, _user, _passwordFile };
+        _tls = new TlsOptions(_command);
+        _command.SetAction(async (parsed, _) =>
+        {
+            try
+            {
+                return await RunAsync(parsed).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                // The parser would turn any exception into exit code 1, which means degraded.
+                await Console.Error.WriteLineAsync(failure.Message).ConfigureAwait(false);
+                return Unknown;
+            }
+        });
+    }
+
+    /// <summary>Describes the command.</summary>
+    public static Command Create() => new StatusCommand()._command;
+
+    private async Task<int> RunAsync(ParseResult parsed)
+    {
+        if (_tls.Load(parsed, out var tls) is { } problem)
+            throw new AdminException(problem);
+        if (tls is null && _tls.HasCertificate(parsed))
+            throw new AdminException("TLS needs --ca-file");
+        var password = ServerOptions.ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable("REDISCLI_AUTH") ?? "";
+        string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
+        var json = await new StatusClient(tls, login).FetchAsync(parsed.GetValue(_address)!).ConfigureAwait(false);
+        var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");
+        var width = Console.IsOutputRedirected || Console.WindowWidth < WidthMin ? DefaultWidth : Console.WindowWidth;
+        Console.WriteLine(parsed.GetValue(_json) ? json : new StatusText(status, parsed.GetValue(_all), width).Write());
+        return (int)status.Health;
+    }
+}

@@ -1,0 +1,22 @@
+using AkkaKv.Node.Health;
+
+namespace AkkaKv.Server.Metrics;
+
+/// <summary>The health of the cluster, which each sentinel exports.</summary>
+internal static class ClusterMetrics
+{
+    /// <summary>The text that Prometheus reads.</summary>
+    public static string Write(ClusterStatus status)
+    {
+        var text = new PrometheusText();
+        var atRisk = status.Zones.SelectMany(zone => zone.StopsShards).ToHashSet();
+        text.Gauge("akkakv_cluster_health", "0 healthy, 1 degraded, 2 down", (int)status.Health);
+        foreach (var shard in status.Shards)
+        {
+            text.Gauge("akkakv_shard_health", "0 healthy, 1 degraded, 2 down", (int)shard.Health, ("shard", shard.Name));
+            text.Gauge("akkakv_shard_zone_risk", "Whether the loss of one zone would stop the shard", atRisk.Contains(shard.Name) ? 1 : 0, ("shard", shard.Name));
+        }
+
+        return text.ToString();
+    }
+}
