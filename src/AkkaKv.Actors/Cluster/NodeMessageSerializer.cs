@@ -131,6 +131,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Quorum);
                 writer.Write(m.Hostname);
                 writer.Write(m.NodeTimeoutMs);
+                if (m.Zone is not null)
+                    writer.Write(m.Zone);
                 break;
             case KeyspaceAtWork m:
                 writer.Write(m.Host);
@@ -255,6 +257,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Quorum = HasMore(reader) ? reader.ReadString() : "",
                 Hostname = HasMore(reader) ? reader.ReadString() : "",
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
+                Zone = HasMore(reader) ? reader.ReadString() : null,
             },
             AtWorkManifest => new KeyspaceAtWork(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },

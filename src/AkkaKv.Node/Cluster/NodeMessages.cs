@@ -60,7 +60,7 @@ public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : Sen
 
 /// <summary>A sentinel gives a data node that has none its place among the shards, or takes it from one whose shard has no slots any more.</summary>
 /// <param name="ShardName">The shard; empty: the node has no place any more.</param>
-/// <param name="Nodes">The shard's nodes, its master first.</param>
+/// <param name="Nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
 public sealed record PlaceTold(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNews;
 
 /// <summary>A sentinel's word to a master on who is to count in its quorum from now on.</summary>
@@ -124,6 +124,9 @@ public sealed record DataNodeStatus(
 
     /// <summary>Its <c>cluster-node-timeout</c>, milliseconds; 0: nobody has set it.</summary>
     public long NodeTimeoutMs { get; init; }
+
+    /// <summary>The zone that it names; empty: none. Null from earlier versions.</summary>
+    public string? Zone { get; init; }
 }
 
 /// <summary>A data node lives, and is too busy to answer PING. Told by a thread that waits for none of that, ever again while it lasts.</summary>

@@ -179,7 +179,10 @@ internal sealed class DataNodeCore : IDisposable
         // A replica has nothing that others lack if it does not count in its shard's quorum, or is empty and has never heard from a master.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
-        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank);
+
+        // Without a quorum it may have the only copy, unless that master is still there.
+        var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master && request.Master == new ShardNode(master.Host, master.Port);
+        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank || isDismissed);
     }
 
     private void ReportDefect(Exception defect, object message)

@@ -1,3 +1,5 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Asks the keyspace actor to answer <c>Done</c> when its data are loaded, or why they cannot be.</summary>
@@ -26,7 +28,8 @@ internal sealed record StopAnswer(string? Unsaved);
 
 /// <summary>The node is to belong to no shard any more. Answered with a <see cref="PlaceGivenUp"/>.</summary>
 /// <param name="IsWanted">A user wants it so; else a sentinel does, which may not have heard yet that slots have come.</param>
-internal sealed record GiveUpPlace(bool IsWanted);
+/// <param name="Master">In a shard without a quorum: the master that can do without this replica.</param>
+internal sealed record GiveUpPlace(bool IsWanted, ShardNode? Master = null);
 
 /// <summary>The answer to <see cref="GiveUpPlace"/>.</summary>
 /// <param name="IsDone">The node has nothing that others need, and takes nothing any more.</param>

@@ -73,7 +73,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     /// <summary>The sentinels have chosen the nodes of a shard's quorum. Only that shard's master acts on it.</summary>
     public void OnQuorumNodes(QuorumNodesTold told)
     {
-        if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.Declare(told.Nodes) is { } problem)
+        if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)
             context.Log.Warning("The sentinels want other nodes to count in the quorum, {0}: {1}", told.Nodes, problem);
     }
 }

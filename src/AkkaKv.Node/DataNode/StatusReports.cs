@@ -52,6 +52,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
             Quorum = replication.Quorum.Report?.ToString() ?? "",
             Hostname = engine.Settings.Get(Setting.ClusterAnnounceHostname),
             NodeTimeoutMs = NodeTimeoutMs,
+            Zone = engine.Settings.Get(Setting.AvailabilityZone),
         };
     }
 }

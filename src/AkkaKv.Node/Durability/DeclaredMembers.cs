@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Durability;
 
@@ -12,7 +13,8 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
 
     /// <summary>Replaces them. Returns why the new list is refused, or null.</summary>
     /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
-    public string? Change(string nodes)
+    /// <param name="mayLend">Whether the list may be one node short, because the sentinels exchange a replica with another shard.</param>
+    public string? Change(string nodes, bool mayLend)
     {
         var declared = new List<string>();
         foreach (var word in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -26,7 +28,8 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
 
         if (settings.IsOn != declared.Count > 0)
             return $"a quorum is turned {(settings.IsOn ? "off" : "on")} by akkakv.replication.quorum.nodes and a restart of all data nodes";
-        if (declared.Count < settings.NodesMin && settings.IsOn)
+        var isLending = mayLend && declared.Count >= Math.Max(ZonePlanner.LenderMembersMin, settings.NodesMin - 1);
+        if (declared.Count < settings.NodesMin && settings.IsOn && !isLending)
             return string.Create(CultureInfo.InvariantCulture, $"at least {settings.NodesMin} data nodes must count (akkakv.replication.quorum.min-nodes)");
         Names = declared;
         return null;

@@ -133,9 +133,14 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     /// <summary>Other nodes are to count from now on; the master sees to that step by step. Returns why they cannot, or null.</summary>
     /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
-    public string? Declare(string nodes)
+    public string? Declare(string nodes) => Declare(nodes, mayLend: false);
+
+    /// <summary>The same on a sentinel's order. Only a shard whose members are all present may lend one to another shard.</summary>
+    public string? DeclareBySentinel(string nodes) => Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
+
+    private string? Declare(string nodes, bool mayLend)
     {
-        if (_declared.Change(nodes) is { } problem)
+        if (_declared.Change(nodes, mayLend) is { } problem)
             return problem;
         _leadership?.Declare(_declared.Names);
         return null;

@@ -49,7 +49,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
         if (isSpare)
             Change(told);
         else
-            keyspace.Post(new GiveUpPlace(isWanted));
+            keyspace.Post(new GiveUpPlace(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
     }
 
     private void Change(PlaceTold told) =>

@@ -29,6 +29,9 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     /// <inheritdoc cref="ShardPlaces.CanServe"/>
     public bool CanServe(Shard shard, long now) => Places.CanServe(shard, now);
 
+    /// <inheritdoc cref="ShardPlaces.GetSpares"/>
+    public IReadOnlyList<ZonedNode> GetSpares(long now) => Places.GetSpares(now);
+
     /// <summary>A node says who it is, every second.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort address, long now)
     {
@@ -40,15 +43,20 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
             Places.Hear(node, announcement.MasterName, now);
         }
 
+        // In a cluster that redis-cli has created, the operator has chosen the replicas.
+        Places.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
         Places.Look(slots.View, slots.HasNone, now);
     }
 
     /// <summary>A data node says what it is.</summary>
     public void Hear(DataNodeStatus status, ClusterView view, long now)
     {
-        if (QuorumReport.TryRead(status.Quorum) is not { } quorum)
-            return;
         var node = new ShardNode(status.Host, status.Port);
+        var quorum = QuorumReport.TryRead(status.Quorum);
+        var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
+        Places.HearCondition(node, new NodeCondition(status.Zone, source, quorum?.Members ?? []));
+        if (quorum is null)
+            return;
         Places.HearStanding(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
         if (quorum.Epoch == 0)
             Places.HearConfiguredMembers(node, quorum.Members);

@@ -3,6 +3,7 @@ using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
@@ -26,6 +27,9 @@ internal sealed class SentinelShards
 
     /// <summary>The slot map and the shards.</summary>
     public SentinelSlots Slots { get; }
+
+    /// <summary>The data nodes that have no shard.</summary>
+    public IReadOnlyList<ZonedNode> Spares => _places?.GetSpares(Now) ?? [];
 
     private long Now => _clock.SentinelMs();
 

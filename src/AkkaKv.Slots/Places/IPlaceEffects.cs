@@ -9,7 +9,7 @@ public interface IPlaceEffects
     /// <summary>Tells a data node its place.</summary>
     /// <param name="node">The node.</param>
     /// <param name="shardName">Its shard from now on; empty: it has no place any more.</param>
-    /// <param name="nodes">The shard's nodes, its master first.</param>
+    /// <param name="nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
     void Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes);
 
     /// <summary>Tells a master who is to count in its quorum from now on.</summary>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Decides whether a data node that was told to stop may, and what has to happen first: its shard gives its slots away, or spares take the places of its nodes.</summary>
-internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
+internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);
@@ -33,7 +33,7 @@ internal sealed class LeavePermission(NodeRoster roster, PlaceTimes times, IPlac
         if (!roster.KnowsMembers(shard.Name, now))
             return LeaveVerdict.Stay;
         if (!roster.GoesOn(shard, now))
-            return DecideForStoppingShard(node, shard, view, now);
+            return repair.IsRefilling(shard.Name, now) ? LeaveVerdict.Stay : DecideForStoppingShard(node, shard, view, now);
         var complete = roster.Staying(shard, now).Where(one => roster.IsUpToDate(one, shard, since, now) && !roster.MayLackWrites(one, shard, now));
         return roster.IsMajority(shard, complete) ? LeaveVerdict.Go : LeaveVerdict.Stay;
     }

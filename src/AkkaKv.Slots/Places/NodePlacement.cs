@@ -20,15 +20,22 @@ public static class NodePlacement
     /// <param name="spares">Nodes without a place.</param>
     /// <param name="nodesPerShard">So many nodes make a shard.</param>
     /// <param name="names">The names of all shards that there are, or have been.</param>
-    public static Placement? Plan(IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names)
+    /// <param name="zoneOf">Gives the zone of a node.</param>
+    public static Placement? Plan(IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
     {
         // In an order that all sentinels have in common.
         var waiting = spares.OrderBy(node => node.Host, StringComparer.Ordinal).ThenBy(node => node.Port).ToList();
         if (waiting.Count > 0 && incomplete.OrderBy(shard => shard.Nodes.Count()).ThenBy(shard => shard.Name, StringComparer.Ordinal).FirstOrDefault() is { } neediest)
-            return new Placement(neediest.Name, [.. neediest.Nodes, waiting[0]], [waiting[0]]);
+        {
+            var newcomer = Choose(waiting, neediest.Nodes, zoneOf);
+            return new Placement(neediest.Name, [.. neediest.Nodes, newcomer], [newcomer]);
+        }
+
         if (waiting.Count < nodesPerShard)
             return null;
-        var founders = waiting.Take(nodesPerShard).ToList();
+        var founders = new List<ShardNode>();
+        while (founders.Count < nodesPerShard)
+            founders.Add(Choose(waiting.Except(founders), founders, zoneOf));
         return new Placement(NextName(names), founders, founders);
     }
 
@@ -54,6 +61,10 @@ public static class NodePlacement
 
     /// <summary>Whether a name has the form of those that new shards get.</summary>
     public static bool IsGeneratedName(string name) => NumberOf(name) is not null;
+
+    /// <summary>A spare from the zone in which the shard has the fewest nodes. Among those the zone with the most spares gives one, which leaves a choice for the next shard.</summary>
+    private static ShardNode Choose(IEnumerable<ShardNode> spares, IEnumerable<ShardNode> members, Func<ShardNode, string> zoneOf) =>
+        spares.GroupBy(zoneOf).MinBy(zone => (members.Count(member => zoneOf(member) == zone.Key), -zone.Count()))!.First();
 
     /// <summary>A name is never used twice: what was one shard's must not be taken for another's.</summary>
     private static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");

@@ -1,7 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Ends the shards that have no slots and will get none, and takes their place from nodes that no shard needs, so that they can get another.</summary>
-internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
+internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
     /// <summary>A shard that has had no slots for so long is over, and its nodes are free.</summary>
     private const long EmptyMaxMs = 15_000;
@@ -60,7 +60,7 @@ internal sealed class NodeRelease(NodeRoster roster, PlaceTimes times, IPlaceEff
     {
         foreach (var (node, heard) in roster.Nodes)
         {
-            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now);
+            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now) && repair.DestinationOf(node) != shard.Name;
             if (!isSurplus)
                 _surplusSince.Remove(node);
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.TurnMs;

@@ -11,6 +11,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
     private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _mayLackWrites = [];
+    private readonly Dictionary<ShardNode, NodeCondition> _conditions = [];
 
     /// <summary>So many nodes make a shard.</summary>
     public int NodesPerShard => nodesPerShard;
@@ -52,6 +53,19 @@ internal sealed class NodeRoster(int nodesPerShard)
             _nodes[node] = heard with { ConfiguredMembers = members };
     }
 
+    /// <inheritdoc cref="ShardPlaces.HearCondition"/>
+    public void HearCondition(ShardNode node, NodeCondition condition)
+    {
+        if (_nodes.ContainsKey(node))
+            _conditions[node] = condition;
+    }
+
+    /// <summary>What a node has reported last; null: nothing yet.</summary>
+    public NodeCondition? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
+
+    /// <summary>A node with its zone.</summary>
+    public ZonedNode Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
+
     /// <summary>A shard's master says who counts.</summary>
     public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
 
@@ -73,6 +87,7 @@ internal sealed class NodeRoster(int nodesPerShard)
         foreach (var node in silent)
         {
             _nodes.Remove(node);
+            _conditions.Remove(node);
             _mayLackWrites.Remove(node);
         }
 

@@ -18,6 +18,7 @@ public sealed class ShardPlaces
     private readonly LeavePermission _leaving;
     private readonly NodeRelease _release;
     private readonly SpareAssignment _spares;
+    private readonly ZoneRepair _repair;
     private bool _isNew;
     private long _lookAt;
     private long? _readySince;
@@ -32,9 +33,17 @@ public sealed class ShardPlaces
         _effects = effects;
         _times = new PlaceTimes(replaceAfterMs, turn);
         _roster = new NodeRoster(nodesPerShard);
-        _leaving = new LeavePermission(_roster, _times, effects);
-        _release = new NodeRelease(_roster, _times, effects);
-        _spares = new SpareAssignment(_roster, _leaving, _release, _times, effects);
+        _repair = new ZoneRepair(_roster, _times, effects);
+        _leaving = new LeavePermission(_roster, _repair, _times, effects);
+        _release = new NodeRelease(_roster, _repair, _times, effects);
+        _spares = new SpareAssignment(_roster, _leaving, _release, _repair, _times, effects);
+    }
+
+    /// <summary>Whether replicas may change their shards, so that each shard is spread over the zones.</summary>
+    public bool RepairsZones
+    {
+        get => _repair.IsOn;
+        set => _repair.IsOn = value;
     }
 
     /// <summary>Whether a shard is over: it has been in the slot map, has no slots any more, and its master was forgotten. A node that comes back from there loses its place.</summary>
@@ -67,12 +76,25 @@ public sealed class ShardPlaces
     /// <summary>A node that has not heard from a master since it lost its data names the members of its configuration. They may be out of date, so they only keep spares from other shards.</summary>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
 
+    /// <summary>A data node reports its zone and the state of its replication.</summary>
+    public void HearCondition(ShardNode node, NodeCondition condition) => _roster.HearCondition(node, condition);
+
+    /// <summary>The nodes that have no shard.</summary>
+    public IReadOnlyList<ZonedNode> GetSpares(long now) => [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
+
     /// <summary>A master says who counts in its quorum, and is told who is to.</summary>
     public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
     {
         if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
             return;
+        var hasShrunk = members.Count < _roster.Counting.GetValueOrDefault(shard.Name, []).Count;
         _roster.HearMembers(shard.Name, members);
+
+        // A replica that was just lent to another shard must not be counted again.
+        if (hasShrunk)
+            _repair.Look(view, now);
+        if (members.Count < _roster.NodesPerShard && shard.Replicas.Any(replica => (_repair.DestinationOf(replica) ?? shard.Name) != shard.Name))
+            return;
         var alive = shard.Nodes.Where(one => !one.IsDown).Select(one => one.ToString()).ToList();
         var gone = new HashSet<string>(StringComparer.Ordinal);
         var isRelieved = _leaving.IsRelieved(shard.Name, now);
@@ -125,6 +147,7 @@ public sealed class ShardPlaces
             BeginCluster(view, isNew, now);
         if (view.Map is null && !isNew)
             return;
+        _repair.Look(view, now);
         _release.Look(view, now);
         _spares.Look(view, now);
     }
@@ -140,6 +163,8 @@ public sealed class ShardPlaces
                 yield return $"{shard.Name} lacks a node: one that is left over gets its place {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
         }
 
+        if (_repair.Explain() is { } step)
+            yield return step;
         var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
         if (waiting.Count == 0)
             yield break;

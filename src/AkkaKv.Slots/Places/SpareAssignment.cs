@@ -1,7 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Gives spare nodes their places: back in the shard whose members they are, in a shard that lacks a node, or in a new one.</summary>
-internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving, NodeRelease release, PlaceTimes times, IPlaceEffects effects)
+internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving, NodeRelease release, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
@@ -16,7 +16,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
     public void Look(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
-        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now)).Select(node => node.Key).ToList();
+        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null).Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
             return;
         effects.Say($"{string.Join(", ", placement.Newcomers)} get their place in {placement.ShardName}");
@@ -83,7 +83,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
             return null;
         var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
         var free = spares.Where(spare => ShardThatCountsOn(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayCount(spare, view));
-        if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names) is not { } placement)
+        if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone) is not { } placement)
             return null;
         if (placement.Newcomers.Count < placement.Nodes.Count)
             return placement with { Nodes = Around(placement) };

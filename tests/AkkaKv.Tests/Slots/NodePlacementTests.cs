@@ -10,14 +10,14 @@ public sealed class NodePlacementTests
     [Fact]
     public void Too_few_wait()
     {
-        Assert.Null(NodePlacement.Plan([], Nodes[..2], nodesPerShard: 3, []));
-        Assert.Null(NodePlacement.Plan([], [], nodesPerShard: 1, []));
+        Assert.Null(NodePlacement.Plan([], Nodes[..2], nodesPerShard: 3, [], node => node.Host));
+        Assert.Null(NodePlacement.Plan([], [], nodesPerShard: 1, [], node => node.Host));
     }
 
     [Fact]
     public void Enough_of_them_are_a_new_shard_whose_name_was_never_used()
     {
-        Placement placement = NodePlacement.Plan([], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"])!;
+        Placement placement = NodePlacement.Plan([], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"], node => node.Host)!;
         Assert.Equal("shard13", placement.ShardName);
         Assert.Equal(Nodes[..3], placement.Nodes);
         Assert.Equal(Nodes[..3], placement.Newcomers);
@@ -28,7 +28,7 @@ public sealed class NodePlacementTests
     {
         var one = new Shard("shard1", 0, Nodes[0], [Nodes[1]]);
         var other = new Shard("shard2", 0, Nodes[2], []);
-        Placement placement = NodePlacement.Plan([one, other], Nodes[5..], nodesPerShard: 3, ["shard1", "shard2"])!;
+        Placement placement = NodePlacement.Plan([one, other], Nodes[5..], nodesPerShard: 3, ["shard1", "shard2"], node => node.Host)!;
         Assert.Equal("shard2", placement.ShardName);
         Assert.Equal([Nodes[2], Nodes[5]], placement.Nodes);
         Assert.Equal([Nodes[5]], placement.Newcomers);
@@ -78,7 +78,7 @@ public sealed class NodePlacementTests
             }
 
             Placement? Next() => NodePlacement.Plan(
-                [.. shards.Where(shard => shard.Value.Count < nodesPerShard).Select(shard => new Shard(shard.Key, 0, shard.Value[0], shard.Value[1..]))], spares, nodesPerShard, names);
+                [.. shards.Where(shard => shard.Value.Count < nodesPerShard).Select(shard => new Shard(shard.Key, 0, shard.Value[0], shard.Value[1..]))], spares, nodesPerShard, names, node => node.Host);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
@@ -104,7 +105,8 @@ internal static class AuthenticationCommands
     private static void WriteGreeting(CommandContext context, ClientSession session, int version)
     {
         ReplyWriter reply = context.Reply;
-        reply.Map(7);
+        var zone = context.Settings.Get(Setting.AvailabilityZone);
+        reply.Map(zone.Length == 0 ? 7 : 8);
         reply.Bulk("server"u8);
         reply.Bulk("redis"u8);
         reply.Bulk("version"u8);
@@ -121,6 +123,10 @@ internal static class AuthenticationCommands
         reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         reply.Array(0);
+        if (zone.Length == 0)
+            return;
+        reply.Bulk("availability_zone"u8);
+        reply.Bulk(zone);
     }
 
     private static bool Authenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)

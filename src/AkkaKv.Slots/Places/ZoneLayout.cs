@@ -1,0 +1,62 @@
+namespace AkkaKv.Slots;
+
+/// <summary>A data node and its zone, as <see cref="Zones.Of"/> gives it.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Zone">Its zone.</param>
+public sealed record ZonedNode(ShardNode Node, string Zone)
+{
+    /// <inheritdoc/>
+    public override string ToString() => $"{Node} (zone {Zone})";
+}
+
+/// <summary>A shard as <see cref="ZonePlanner"/> sees it.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Members">Its master, then the replicas that count.</param>
+/// <param name="HasQuorum">Whether it needs a majority of them.</param>
+public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, bool HasQuorum)
+{
+    /// <summary>The members that a repair may move. A master stays, so clients notice nothing.</summary>
+    public IEnumerable<ZonedNode> Replicas => Members.Skip(1);
+
+    /// <summary>The same shard after one node has joined and another has left; either may be null.</summary>
+    public ZonedShard With(ZonedNode? incoming, ZonedNode? outgoing) => this with { Members = [.. Members.Where(member => member != outgoing).Append(incoming).OfType<ZonedNode>()] };
+
+    /// <inheritdoc/>
+    public bool Equals(ZonedShard? other) => other is not null && (Name, HasQuorum) == (other.Name, other.HasQuorum) && Members.SequenceEqual(other.Members);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Name, Members.Count);
+}
+
+/// <summary>A node that no shard counts on.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="ShardName">The shard whose replica it is nevertheless; empty for a spare.</param>
+public sealed record FreeNode(ZonedNode Node, string ShardName);
+
+/// <summary>Where all data nodes are, in an order that the sentinels have in common.</summary>
+/// <param name="Shards">The shards.</param>
+/// <param name="Free">The other nodes.</param>
+public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<FreeNode> Free)
+{
+    /// <summary>The layout when a step is done.</summary>
+    public ZoneLayout After(ZoneStep step) => new(
+        [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
+        [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (FreeNode[])[new(outgoing, "")] : []]);
+
+    /// <inheritdoc/>
+    public bool Equals(ZoneLayout? other) => other is not null && Shards.SequenceEqual(other.Shards) && Free.SequenceEqual(other.Free);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Shards.Count, Free.Count);
+}
+
+/// <summary>One change of a shard's members.</summary>
+/// <param name="ShardName">The shard.</param>
+/// <param name="Incoming">The free node that joins; null: none.</param>
+/// <param name="Outgoing">The replica that leaves after that; null: none.</param>
+public sealed record ZoneStep(string ShardName, ZonedNode? Incoming, ZonedNode? Outgoing)
+{
+    /// <inheritdoc/>
+    public override string ToString() =>
+        Incoming is null ? $"{Outgoing} leaves {ShardName}" : Outgoing is null ? $"{Incoming} joins {ShardName}" : $"{Incoming} replaces {Outgoing} in {ShardName}";
+}

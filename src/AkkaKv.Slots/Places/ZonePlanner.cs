@@ -1,0 +1,120 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Finds the next step towards shards that survive the loss of any one zone.</summary>
+/// <remarks>
+/// A shard's excess is the number of its members beyond what it can lose with one zone. Each step begins a shortest sequence, of at most three steps in two shards, that lowers the
+/// cluster's excess and never raises it. So the repair ends, and it needs no memory: the rest of a sequence follows from the layout that its first step leaves.
+/// </remarks>
+/// <param name="nodesPerShard">So many nodes make a shard.</param>
+public sealed class ZonePlanner(int nodesPerShard)
+{
+    /// <summary>A shard that lends a replica must keep two copies of every write.</summary>
+    public const int LenderMembersMin = 2;
+
+    private const int StepsMax = 3;
+
+    /// <summary>The next step; null if none helps.</summary>
+    public ZoneStep? Next(ZoneLayout layout)
+    {
+        if (!layout.Shards.SelectMany(shard => shard.Members).Concat(layout.Free.Select(free => free.Node)).DistinctBy(node => node.Zone).Skip(1).Any())
+            return null;
+        if (Trim(layout) is { } trim)
+            return trim;
+        if (FindShort(layout) is { } lacking)
+            return Refill(lacking, layout);
+        return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
+    }
+
+    /// <summary>A shard that has too few members, as after lending one.</summary>
+    public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard => shard.Members.Count < nodesPerShard);
+
+    /// <summary>The shortest sequence that begins with a free node. Each further step uses the node that the last one has freed.</summary>
+    private (ZoneStep First, int Steps)? Replace(ZoneLayout layout)
+    {
+        var shards = Complete(layout);
+        var crowded = shards.FindAll(shard => Excess(shard) > 0);
+        for (var steps = 1; steps <= StepsMax && crowded.Count > 0; steps++)
+        {
+            // A node that has a shard's data already needs no copy to join it.
+            foreach (var (incoming, ownShard) in layout.Free.OrderBy(free => free.ShardName.Length == 0).DistinctBy(free => free.Node.Zone))
+            {
+                foreach (var (shard, outgoing) in Openings(shards.OrderBy(shard => shard.Name != ownShard), incoming))
+                {
+                    var helps = steps switch
+                    {
+                        1 => Gain(shard, incoming, outgoing) > 0,
+                        2 => crowded.Exists(other => other != shard && Improves(other, outgoing)),
+                        _ => Excess(shard) > 0 && Openings(shards.Where(other => other != shard), outgoing).Any(next => Improves(shard.With(incoming, outgoing), next.Outgoing)),
+                    };
+                    if (helps)
+                        return (new ZoneStep(shard.Name, incoming, outgoing), steps);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Without a free node, a shard that is at risk anyway gives up a replica, and gets the one that this replaces in another shard.</summary>
+    private ZoneStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
+        .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null).Select(replica => new ZoneStep(shard.Name, null, replica)))
+        .FirstOrDefault();
+
+    private ZoneStep? Refill(ZonedShard lacking, ZoneLayout layout)
+    {
+        if (layout.Free.MinBy(free => (free.ShardName != lacking.Name, Cost(lacking, free.Node)))?.Node is not { } incoming)
+            return null;
+        var mayWait = layout.Free.Count == 1 && lacking.Members.Count >= Math.Max(LenderMembersMin, nodesPerShard - 1);
+        return (mayWait ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
+    }
+
+    /// <summary>The step by which another shard takes a node that does not suit the shard that lacks one.</summary>
+    private ZoneStep? Exchange(ZonedShard lacking, ZonedNode node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
+        : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
+            .Select(opening => (Step: new ZoneStep(opening.Shard.Name, node, opening.Outgoing), Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
+            .Where(choice => choice.Gain > 0)
+            .OrderByDescending(choice => choice.Gain)
+            .FirstOrDefault().Step;
+
+    /// <summary>
+    /// Ends a replacement that has only added its node: the shard has no quorum, or its master changed halfway. An extra member that is in nobody's way stays, because an operator may have added it.
+    /// </summary>
+    private ZoneStep? Trim(ZoneLayout layout)
+    {
+        var lacking = FindShort(layout);
+        foreach (var shard in layout.Shards.Where(shard => shard.Members.Count == nodesPerShard + 1))
+        {
+            var best = shard.Replicas
+                .Select(replica => (
+                    Replica: replica,
+                    Excess: Excess(shard.With(null, replica)) + (lacking is null ? 0 : Cost(lacking, replica)),
+                    Steps: Replace(layout.After(new ZoneStep(shard.Name, null, replica)))?.Steps ?? int.MaxValue))
+                .MinBy(choice => (choice.Excess, choice.Steps));
+            if (lacking is not null || best.Excess < Excess(shard) || best.Steps <= StepsMax)
+                return new ZoneStep(shard.Name, null, best.Replica);
+        }
+
+        return null;
+    }
+
+    private List<ZonedShard> Complete(ZoneLayout layout) => [.. layout.Shards.Where(shard => shard.Members.Count == nodesPerShard)];
+
+    /// <summary>The replicas of other zones that a node can replace without raising their shard's excess.</summary>
+    private IEnumerable<(ZonedShard Shard, ZonedNode Outgoing)> Openings(IEnumerable<ZonedShard> shards, ZonedNode incoming) =>
+        shards.SelectMany(shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));
+
+    private bool Improves(ZonedShard shard, ZonedNode incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
+
+    /// <summary>By how much a replacement lowers a shard's excess.</summary>
+    private int Gain(ZonedShard shard, ZonedNode incoming, ZonedNode outgoing) => (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
+
+    /// <summary>By how much one more member raises a shard's excess.</summary>
+    private int Cost(ZonedShard shard, ZonedNode incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;
+
+    private int Excess(ZonedShard shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
+
+    /// <summary>A quorum of two can lose nothing, but its data still survive in a second zone.</summary>
+    private int PerZoneMax(ZonedShard shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
+
+    private static int CountIn(ZonedShard shard, string zone) => shard.Members.Count(member => member.Zone == zone);
+}
