@@ -34,6 +34,9 @@ public sealed class PortAccess
     /// <summary>The version that HELLO reports after a login. The replies of ACL keep the forms of 7.0 at such a port.</summary>
     public RedisVersion RedisVersion { get; init; }
 
+    /// <summary>The zone that HELLO reports; empty: none.</summary>
+    public string Zone { get; init; } = "";
+
     /// <summary>Whether the default user may log in with any password, so that AUTH with nothing but one is a mistake.</summary>
     public bool NeedsNoPassword => _access.Default.NeedsNoPassword;
 

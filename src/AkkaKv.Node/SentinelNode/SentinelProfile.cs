@@ -15,6 +15,7 @@ internal sealed class SentinelProfile
     {
         Settings = settings.Sentinel;
         RedisVersion = settings.Get(Setting.ReportedVersion);
+        Zone = settings.Zone;
         MyId = state.MyId;
         Voters = SentinelConfiguration.Voters(settings);
         MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
@@ -29,6 +30,9 @@ internal sealed class SentinelProfile
 
     /// <summary>The version that it reports.</summary>
     public RedisVersion RedisVersion { get; }
+
+    /// <summary>The zone that it names; empty: none.</summary>
+    public string Zone { get; }
 
     /// <summary>This sentinel's id.</summary>
     public string MyId { get; }

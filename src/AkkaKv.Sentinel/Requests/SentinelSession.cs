@@ -279,7 +279,7 @@ public sealed class SentinelSession
         if (name is not null && !TrySetName(name))
             return;
         Reply.RespVersion = version;
-        Reply.Map(6);
+        Reply.Map(_access.Zone.Length == 0 ? 6 : 7);
         Reply.Bulk("server");
         Reply.Bulk("redis");
         Reply.Bulk("version");
@@ -292,6 +292,10 @@ public sealed class SentinelSession
         Reply.Bulk("sentinel");
         Reply.Bulk("modules");
         Reply.Array(0);
+        if (_access.Zone.Length == 0)
+            return;
+        Reply.Bulk("availability_zone");
+        Reply.Bulk(_access.Zone);
     }
 
     private SessionResult ExecuteClient(CommandRow row, SentinelArguments request, long now)

@@ -3,6 +3,9 @@ namespace AkkaKv.Slots;
 /// <summary>Gives spare nodes their places: back in the shard whose members they are, in a shard that lacks a node, or in a new one.</summary>
 internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving, NodeRelease release, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
+    /// <summary>How long spares of one zone wait for those of others, before they make a shard together.</summary>
+    private const long OtherZonesMs = 5_000;
+
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
 
@@ -87,8 +90,16 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
             return null;
         if (placement.Newcomers.Count < placement.Nodes.Count)
             return placement with { Nodes = Around(placement) };
+        if (AwaitsOtherZones(placement.Nodes, now))
+            return null;
         return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
+
+    /// <summary>Nodes that are started together do not arrive together, and a short wait costs less than a repair.</summary>
+    private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
+        CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1 && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.TurnMs);
+
+    private int CountZones(IEnumerable<ShardNode> nodes) => nodes.DistinctBy(node => roster.Locate(node).Zone).Count();
 
     private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) => roster.ShardThatCountsOn(spare, view, effects);
 
