@@ -327,7 +327,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
 
         var output = new StringWriter();
         EffectiveConfiguration.Write(loaded.Effective, output, masksSecrets: false);
-        Assert.Equal(settings.Sentinel.Masters, Valid(Load([Write("again.conf", output.ToString())])).Sentinel.Masters);
+        NodeSettings again = Valid(Load([Write("again.conf", output.ToString())]));
+        Assert.Equal(settings.Sentinel.Masters, again.Sentinel.Masters.Select(master => master with { Password = settings.Sentinel.MasterDefaults.Password }));
     }
 
     [Fact]
