@@ -25,11 +25,12 @@ function zoneHealth(zone, zones) {
   return zones.length > 1 ? 'degraded' : 'warning';
 }
 
-const zoneRow = (zone, zones) => row(zoneHealth(zone, zones), zone.name,
+const zoneRow = (zone, zones) => row(zoneHealth(zone, zones), zone.name || 'Unknown zone',
   [count(zone.nodes, 'node') + (zone.nodes_down ? `, ${zone.nodes_down} down` : ''), count(zone.masters, 'master'), count(zone.sentinels, 'sentinel')],
   zone.stops_shards.length > 0 && `Its loss would stop ${some(zone.stops_shards, 3)}.`);
 
-const sentinelRow = sentinel => row(healthOfState[sentinel.state], sentinel.address, [sentinel.state, sentinel.name, sentinel.zone]);
+const sentinelRow = sentinel => row(healthOfState[sentinel.state], sentinel.address || sentinel.name,
+  [sentinel.state, sentinel.address && sentinel.name, sentinel.zone]);
 
 export const thisNode = ({ node, process }) => process && card('process', 'This node', quiet(node), figures([
   ['Keys', number(process.keys)],

@@ -1,0 +1,25 @@
+using AkkaKv.EndToEnd.Tests.Clients;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Operations;
+
+/// <summary>The scripts in the folder browser, which drive Chromium.</summary>
+internal static class BrowserScripts
+{
+    private static readonly string? Chromium = Programs.Find("chromium") ?? Programs.Find("chromium-browser") ?? Programs.Find("google-chrome");
+    private static readonly string Folder = Path.Combine(NodeScripts.ScriptFolder ?? "", "..", "browser");
+
+    /// <summary>The reason to skip their tests; null if they can run.</summary>
+    public static string? WhyMissing() => Programs.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))
+        ?? (Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core")) ? null : "needs playwright-core; run 'npm ci' in tests/AkkaKv.EndToEnd.Tests/browser");
+
+    public static TestProcess Start(string script, int httpPort) => TestProcess.Start("node", Path.Combine(Folder, script), Chromium!, $"http://127.0.0.1:{httpPort}/");
+}
+
+/// <summary>A test in Chromium; skipped, with the reason, where it cannot run.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class BrowserFactAttribute : FactAttribute
+{
+    /// <summary>Looks for node, Chromium and playwright-core.</summary>
+    public BrowserFactAttribute() => Skip = BrowserScripts.WhyMissing();
+}
