@@ -3,7 +3,8 @@ import { make } from './dom.js';
 import { duration } from './format.js';
 import { measures, memory, quiet } from './widgets.js';
 
-const spanMinMs = 30_000;
+const sampleMs = 1000;
+const spanMinMs = 10_000;
 const spanMaxMs = 300_000;
 const gapMinMs = 8000;
 
@@ -24,11 +25,10 @@ function graph(field, totals) {
   const peak = Math.max(...runs.flat().map(sample => sample[field]));
   const top = Math.max(peak, totals[limit] || peak * 1.25) || 1;
   const now = samples.at(-1).at;
-  const spanMs = Math.max(spanMinMs, now - samples[0].at);
+  const spanMs = Math.max(spanMinMs, now - samples[0].at + sampleMs);
   const x = sample => (100 - 100 * (now - sample.at) / spanMs).toFixed(2);
   const y = sample => (100 - 100 * sample[field] / top).toFixed(2);
-  // "h0" makes a dot of a single sample.
-  const line = run => `M${run.map(sample => `${x(sample)} ${y(sample)}`).join('L')}h0`;
+  const line = run => `M${run.map(sample => `${x(sample)} ${y(sample)}`).join('L')}`;
   return make('section', { class: 'card graph', 'aria-label': name },
     make('h2', {}, name),
     make('p', { class: 'value' }, field === 'memory_bytes' ? memory(totals) : format(totals[field])),
@@ -39,13 +39,14 @@ function graph(field, totals) {
     make('p', { class: 'axis' }, quiet(`last ${duration(spanMs / 1000)}`), quiet(`peak ${format(peak)}`)));
 }
 
+/** A sample stands for the second before it, so that a single one is a line, too. */
 function unbrokenRuns(field) {
   const runs = [];
   samples.forEach((sample, index) => {
     if (!Number.isFinite(sample[field])) return;
     const previous = samples[index - 1];
     if (Number.isFinite(previous?.[field]) && sample.at - previous.at < gapMinMs) runs.at(-1).push(sample);
-    else runs.push([sample]);
+    else runs.push([{ ...sample, at: sample.at - sampleMs }, sample]);
   });
   return runs;
 }

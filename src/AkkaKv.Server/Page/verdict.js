@@ -20,14 +20,15 @@ export function verdict(status, view) {
   const problems = [...status?.problems ?? []].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
   return make('section', { id: 'verdict', class: `card ${health}`, 'data-health': health },
     make('div', { class: 'banner', role: 'status' }, mark(health), make('div', {}, make('h1', {}, title), make('p', {}, summary))),
-    problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, view)), 4, view)));
+    problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, status, view)), 4, view)));
 }
 
-function problem({ kind, severity, shards, text, advice, command }, view) {
+function problem({ kind, severity, shards, text, advice, command }, status, view) {
+  const linked = status.shards.length > 1 ? shards.slice(0, 3) : [];
   return make('li', { class: 'problem', 'data-key': `${kind} ${shards} ${command}` },
     mark(severity),
     make('div', {},
-      make('p', {}, make('b', {}, text), ' ', shards.length === 1 && make('button', { class: 'link', 'data-shard': shards[0] }, `Show ${shards[0]}`)),
+      make('p', {}, make('b', {}, text), linked.map(name => [' ', make('button', { 'data-shard': name }, `Show ${name}`)])),
       make('p', { class: 'quiet' }, advice),
       command && make('div', { class: 'command' },
         make('code', {}, command),

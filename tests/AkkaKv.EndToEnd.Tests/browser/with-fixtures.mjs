@@ -64,8 +64,11 @@ test('a hundred shards fit on one screen, and the worst shard and problem come f
   assert.match(await text('.problem:first-child'), /shard58 has no master/);
   assert.equal(await count('.problem'), 4);
   await page.getByText('Show all 6 problems').click();
+  await page.getByText('Show shard82').click();
+  await page.getByRole('radio', { name: 'Keys' }).check();
   await show(down());
   assert.equal(await count('.problem'), 6);
+  assert.match(await text('.tile:has(:checked)'), /shard82\s+2.45M/);
 });
 
 test('moves and timelines are shown, and repeated failed elections are one line', async () => {
@@ -101,7 +104,7 @@ test('the keyboard selects a shard, and a refresh keeps it, the focus, selected 
 test('a command is copied, also where the browser offers no clipboard', async () => {
   const status = degraded(3);
   const clipboard = await page.evaluateHandle(() => navigator.clipboard);
-  for (const command of ['akkakv status "a  b"', 'akkakv status c']) {
+  for (const command of ['akkakv status "a  b"', 'akkakv status c\nakkakv status d']) {
     status.problems[0].command = command;
     await show(status);
     await page.getByRole('button', { name: 'Copy' }).press('Enter');
