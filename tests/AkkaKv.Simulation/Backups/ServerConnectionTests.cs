@@ -26,6 +26,20 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
     }
 
     [Fact]
+    public void A_tool_reads_its_password_file_at_each_login_and_falls_back_to_the_previous_password()
+    {
+        Start(SingleServer with { HasPassword = true });
+        var access = new ServerAccess { Address = AccessTo(World).Address, ReadPasswords = new PasswordFile(Sentinel.Disk.Mount(), "/data/password", "outdated").Read };
+        WriteFile(Sentinel, "/data/password.previous", World.ClientPassword!);
+        WriteFile(Sentinel, "/data/password", "new");
+        Run((loop, stop) => CallAsync(loop, access, ["CONFIG", "SET", "requirepass", "new"], stop));
+
+        WriteFile(Sentinel, "/data/password", "");
+
+        Run(async (loop, stop) => Assert.Equal("PONG", await CallAsync(loop, access, ["PING"], stop)));
+    }
+
+    [Fact]
     public void A_wrong_password_is_denied()
     {
         Start(SingleServer with { HasPassword = true });

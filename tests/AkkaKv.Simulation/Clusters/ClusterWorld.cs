@@ -30,6 +30,7 @@ internal sealed class ClusterWorld : IDisposable
     private ClusterWorld(ClusterOptions options, SimulationRandom random, TraceLevel trace, ClusterWorld? first)
     {
         (Options, Random, _first, _sites) = (options, random, first ?? this, first?._sites ?? []);
+        ClientPassword = options.HasPassword ? Topology.Password : null;
         Queue = first?.Queue ?? new EventQueue();
         Trace = first?.Trace ?? new Trace(Queue, trace);
         Counts = first?.Counts ?? new(StringComparer.Ordinal);
@@ -88,6 +89,9 @@ internal sealed class ClusterWorld : IDisposable
     public Topology Topology { get; }
 
     public IReadOnlyList<Host> Hosts { get; }
+
+    /// <summary>The password of new connections of clients and operators; null: they do not log in.</summary>
+    public string? ClientPassword { get; set; }
 
     public Cli Cli { get; }
 
@@ -176,9 +180,5 @@ internal sealed class ClusterWorld : IDisposable
         _sites.ForEach(site => site.Workload.Dispose());
     }
 
-    private IClientNetwork NetworkOf(string host)
-    {
-        var network = new ClientNetwork(Fabric, host);
-        return Options.HasPassword ? new LoginNetwork(network, Topology.Password) : network;
-    }
+    private LoginNetwork NetworkOf(string host) => new(new ClientNetwork(Fabric, host), () => ClientPassword);
 }

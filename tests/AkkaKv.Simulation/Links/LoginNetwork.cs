@@ -7,9 +7,10 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>Logs in on each connection as client libraries do: nothing else is sent until AUTH has succeeded, and a connection on which it fails was never made.</summary>
-internal sealed class LoginNetwork(IClientNetwork network, string password) : IClientNetwork
+internal sealed class LoginNetwork(IClientNetwork network, Func<string?> getPassword) : IClientNetwork
 {
-    public IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed) => new LoginSocket(network, (host, port), password, received, closed);
+    public IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed) =>
+        getPassword() is { } password ? new LoginSocket(network, (host, port), password, received, closed) : network.Connect(host, port, received, closed);
 
     private sealed class LoginSocket : IClientSocket
     {
