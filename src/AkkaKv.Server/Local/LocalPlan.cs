@@ -55,6 +55,9 @@ internal sealed class LocalPlan
     /// <summary>For connections to the processes; null without TLS.</summary>
     public TlsContext? Tls { get; private init; }
 
+    /// <summary>The password of each process's port, which --set may have given it.</summary>
+    public Dictionary<HostPort, string> Passwords { get; } = [];
+
     /// <summary>The router's address: what plain clients use.</summary>
     public HostPort Router => Processes.Single(process => process.Role == LocalRole.Router).Address;
 

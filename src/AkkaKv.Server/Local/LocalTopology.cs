@@ -82,7 +82,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         ShowTopology(plan, directory);
         ServiceManager.Tell(ServiceManager.Ready);
         using var listening = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task[] listeners = [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, Observe, listening.Token))];
+        Task[] listeners = [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
         Task[] watches = [.. _children.Select(child => WatchAsync(child, directory))];
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping = true;
@@ -105,8 +105,10 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
             string file = ConfigurationFile(process, directory);
             using (var writer = new StreamWriter(file, access))
                 writer.Write(process.Hocon);
-            if (ConfigurationOptions.Report(ConfigurationLoader.Load(SystemDisk.Instance, [file], options.Sets, new Hashtable()), Console.Error))
+            LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], options.Sets, new Hashtable());
+            if (ConfigurationOptions.Report(loaded, Console.Error))
                 return false;
+            plan.Passwords[process.Address] = (process.Role == LocalRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
         }
         return true;
     }

@@ -51,6 +51,8 @@ internal static class Readiness
         try
         {
             using RespClient client = await RespClient.ConnectAsync(process.Address, plan.Tls, deadline.Token).ConfigureAwait(false);
+            if (plan.Passwords.GetValueOrDefault(process.Address) is { Length: > 0 } password)
+                await client.CallAsync(deadline.Token, "AUTH", password).ConfigureAwait(false);
             return await ask(client, deadline.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)

@@ -12,13 +12,15 @@ internal static class SentinelEvents
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Calls <paramref name="observe"/> with channel and payload of each event; connects again whenever the sentinel comes back.</summary>
-    public static async Task ListenAsync(HostPort sentinel, TlsContext? tls, Action<string, string> observe, CancellationToken cancel)
+    public static async Task ListenAsync(HostPort sentinel, TlsContext? tls, string password, Action<string, string> observe, CancellationToken cancel)
     {
         while (!cancel.IsCancellationRequested)
         {
             try
             {
                 using RespClient client = await RespClient.ConnectAsync(sentinel, tls, cancel).ConfigureAwait(false);
+                if (password.Length > 0)
+                    await client.CallAsync(cancel, "AUTH", password).ConfigureAwait(false);
                 await client.CallAsync(cancel, "PSUBSCRIBE", "*").ConfigureAwait(false);
                 while (true)
                 {
