@@ -243,6 +243,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
                 Witness = HasMore(reader) && reader.ReadBoolean() ? new DataWitness(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
+                Zone = HasMore(reader) ? reader.ReadString() : "",
             },
             SettingsManifest => new SettingsTold(ReadRequests(reader)),
             MapAskedManifest => new SlotMapAsked(),
@@ -287,17 +288,22 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
     {
-        if (announcement is { ClusterId.Length: 0, Witness: null })
+        if (announcement is { ClusterId.Length: 0, Witness: null, Zone.Length: 0 })
             return;
         writer.Write(announcement.ClusterId);
         writer.Write(announcement.Witness is not null);
-        if (announcement.Witness is not { } witness)
-            return;
-        writer.Write(witness.ShardName);
-        writer.Write(witness.ShardSize);
-        writer.Write(witness.HasQuorum);
-        writer.Write(witness.MapVersion);
-        writer.Write(announcement.AsksForSettings);
+        if (announcement.Witness is { } witness)
+        {
+            writer.Write(witness.ShardName);
+            writer.Write(witness.ShardSize);
+            writer.Write(witness.HasQuorum);
+            writer.Write(witness.MapVersion);
+        }
+
+        if (announcement is not { Witness: null, Zone.Length: 0 })
+            writer.Write(announcement.AsksForSettings);
+        if (announcement.Zone.Length > 0)
+            writer.Write(announcement.Zone);
     }
 
     private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)

@@ -152,7 +152,7 @@ internal sealed class ClusterActors : IClusterParts
         _context.Systems.StartMembershipActors(system, Settings, _memory);
         if (Settings.FoundShards is { } found && Settings.Has(RoleSet.Data))
             _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
-        _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings), keyspace, _sentinel, router, Settings, _memory), "node");
+        _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
         if (Settings.Has(RoleSet.Data))
             system.ActorOf(PulseActor.Props(Settings, keyspace), "pulse");
     }

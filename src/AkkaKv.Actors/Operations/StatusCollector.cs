@@ -19,7 +19,17 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
     private Task<Round>? _latest;
 
     /// <summary>The state of the certificates and secret files of this process.</summary>
-    public CredentialOutlook Credentials => CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    public CredentialOutlook Credentials => CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, clock.UnixMs());
+
+    /// <inheritdoc/>
+    public (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings
+    {
+        get
+        {
+            var (expiresSoon, _, hasReloadFailed) = Credentials;
+            return (expiresSoon, hasReloadFailed);
+        }
+    }
 
     /// <summary>That of the node to which an actor belongs; null in a system without a node.</summary>
     public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
@@ -51,7 +61,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         var (queries, settings) = (new NodeQueries(node), node.Settings);
         var views = await queries.GatherViewsAsync().ConfigureAwait(false);
         var own = await queries.InspectAsync().ConfigureAwait(false);
-        var status = Diagnosis.Of(new StatusFacts(settings.Name, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), own, views)
+        var status = Diagnosis.Of(new StatusFacts(settings.Name, clock.UnixMs(), own, views)
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
             AwaitsCluster = settings.AwaitedCluster is not null,

@@ -10,6 +10,9 @@ public interface IStatusSource
     /// <summary>The field's value while there is no recent status.</summary>
     const string Pending = "pending";
 
+    /// <summary>The state of this process's certificates and secret files, which sentinels learn from INFO.</summary>
+    (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings => default;
+
     /// <summary>The text of the section.</summary>
     /// <param name="isRedacted">Whether addresses and figures are left out, because the client's login could not be checked.</param>
     string Describe(bool isRedacted);

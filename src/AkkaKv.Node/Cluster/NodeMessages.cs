@@ -34,6 +34,9 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>A data node that has just started asks another for <see cref="SettingsTold"/>. It asks this way because earlier versions pass over the field.</summary>
     public bool AsksForSettings { get; init; }
 
+    /// <summary>Its <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
+    public string Zone { get; init; } = "";
+
     /// <summary><see cref="Witness"/>, where a data node of an earlier version counts as one that remembers nothing.</summary>
     internal DataWitness? Testimony => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataWitness(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }

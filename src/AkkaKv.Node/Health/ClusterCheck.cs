@@ -23,9 +23,9 @@ internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
             yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves", "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
         else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
             yield return new("router_cut_off", Severity.Down, "This router does not reach all masters", "Check the network to them, and the certificates.") { Subject = facts.Name };
-        if (own.Sentinel is not null)
+        if (own is not { Data: null, Sentinel: null })
             yield break;
-        foreach (var finding in CredentialCheck.Run(CredentialOutlook.Of(own.Data is null ? own.Tls : null, own.HasSecretReloadFailed, facts.NowUnixMs), facts.Name))
+        foreach (var finding in CredentialCheck.Run(CredentialOutlook.Of(own.Tls, own.HasSecretReloadFailed, facts.NowUnixMs), facts.Name))
             yield return finding;
     }
 
@@ -53,7 +53,8 @@ internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
         }
         else if (view is { HasShards: true, MapVersion: 0 })
         {
-            yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map", "Start all sentinels and data nodes. The sentinels' logs say which are missing.");
+            foreach (var shard in cluster.Shards.DefaultIfEmpty())
+                yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map", "Start all sentinels and data nodes. The sentinels' logs say which are missing.") { Shard = shard?.Name };
         }
         else if (view.HasShards && missing > 0)
         {

@@ -13,7 +13,7 @@ internal static class CredentialCheck
     public static IEnumerable<Finding> Run(InfoLines info)
     {
         var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
-        return Run(new CredentialOutlook(info["tls_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["tls_reload_failed"] == "1"));
+        return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
     }
 
     /// <summary>For a sentinel or a router.</summary>

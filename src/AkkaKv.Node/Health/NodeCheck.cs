@@ -42,7 +42,8 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
 
     private Finding? FindBadReplication()
     {
-        if (node.IsMaster || shard.Master.State != ProcessState.Ok)
+        // Replicas cannot follow a master that does not serve, which is reported already.
+        if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
             return null;
         if (Info["master_link_status"] == "down" && Info["master_sync_in_progress"] != "1" && !node.IsLoading && shard.FindAttached(node) is null)
         {

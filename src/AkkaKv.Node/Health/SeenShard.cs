@@ -13,13 +13,14 @@ internal sealed class SeenShard
         List<SeenNode> nodes = [.. seen.Nodes.Select(node => new SeenNode(node))];
         Seen = seen;
         Master = nodes.Find(node => node.IsMaster) ?? new SeenNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
+        _attached = [.. SeenNode.ReplicasIn(Master.Info)];
         Members = nodes.Where(node => node.Quorum is not null).MaxBy(node => (node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 
-        // Sentinels do not know a member that has never run.
+        // Sentinels do not list a member that has never run, or that has replica-announced off.
         var missing = IsWatched ? Members.Except(nodes.SelectMany(node => (string[])[node.MemberName, node.Address])) : [];
-        var replicas = nodes.Where(node => node != Master).Concat(missing.Select(name => new SeenNode(new InstanceOutlook(name, IsMaster: false, "down", 0))));
+        var replicas = nodes.Where(node => node != Master).Concat(missing.Select(name => new SeenNode(
+            new InstanceOutlook(name, IsMaster: false, _attached.Any(replica => replica.Address == name && replica.IsOnline) ? "ok" : "down", 0))));
         Nodes = [Master, .. replicas.OrderBy(node => node.Address, StringComparer.Ordinal)];
-        _attached = [.. SeenNode.ReplicasIn(Master.Info)];
     }
 
     public MasterOutlook Seen { get; }

@@ -49,7 +49,7 @@ internal sealed class ZoneCheck
         // Where the loss of a single process would stop the shard, that is reported already.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
-            if (byData && shard.Survives(node => node.IsMaster))
+            if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster))
             {
                 var advice = _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement." : "Spread each shard's nodes over three zones.";
                 yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard", advice) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };

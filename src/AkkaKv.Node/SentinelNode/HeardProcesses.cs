@@ -26,7 +26,7 @@ internal sealed class HeardProcesses(NodeSettings settings, SentinelProfile prof
             return;
         if (!wasKnown)
             ForgetSilent();
-        _spares[address] = ("", clock.MonotonicMs);
+        _spares[address] = (node.Zone, clock.MonotonicMs);
     }
 
     /// <summary>The part of the sentinel's view that is not about masters.</summary>
@@ -49,7 +49,7 @@ internal sealed class HeardProcesses(NodeSettings settings, SentinelProfile prof
     {
         var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);
         var heard = _voters.GetValueOrDefault(id);
-        return new ProcessOutlook(id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), "");
+        return new ProcessOutlook(id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
     }
 
     private void ForgetSilent()

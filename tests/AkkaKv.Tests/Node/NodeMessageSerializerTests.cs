@@ -48,7 +48,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     [Fact]
     public void An_announcement_comes_back_with_its_roles()
     {
-        var announcement = new NodeAnnouncement(["data", "sentinel"], "10.0.0.1", 6379, new string('b', 40), "mymaster");
+        var announcement = new NodeAnnouncement(["data", "sentinel"], "10.0.0.1", 6379, new string('b', 40), "mymaster") { Zone = "a" };
 
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(announcement)));
 
@@ -60,7 +60,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void What_a_node_remembers_stands_behind_the_announcement_of_earlier_versions()
     {
         var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = 5 };
-        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7), AsksForSettings = true };
+        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7), AsksForSettings = true, Zone = "a" };
 
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
 

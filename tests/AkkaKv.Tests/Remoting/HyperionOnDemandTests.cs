@@ -28,12 +28,12 @@ public sealed class HyperionOnDemandTests : IDisposable
 
         var back = Assert.IsType<SentinelOutlook>(Read(_serializer.ToBinary(outlook)));
 
-        Assert.Equal(SentinelViewWriter.Write(outlook), SentinelViewWriter.Write(back));
+        Assert.Equal(OutlookJson.Write(outlook), OutlookJson.Write(back));
     }
 
     [Fact]
     public void The_version_of_the_records_goes_up_when_their_bytes_change() =>
-        Assert.Equal((1, "140CCBB40973EA0C"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
+        Assert.Equal((2, "3F144C1C00395E9C"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
 
     [Theory]
     [InlineData("")]

@@ -22,6 +22,13 @@ internal static class ServerInfo
         text.Field("redis_build_id", facts.BuildId);
         text.Field("redis_mode", context.Engine.VisibleCluster(context.Session) is null ? "standalone" : "cluster");
         text.Field("akkakv_version", facts.ProductVersion);
+        (bool expiresSoon, bool hasReloadFailed) = context.Engine.Status?.CredentialWarnings ?? default;
+        if (expiresSoon || hasReloadFailed)
+        {
+            text.Flag("certificate_expires_soon", expiresSoon);
+            text.Flag("credential_reload_failed", hasReloadFailed);
+        }
+
         text.Field("os", facts.OperatingSystem);
         text.Field("arch_bits", 8 * IntPtr.Size);
         text.Field("multiplexing_api", facts.MultiplexingApi);

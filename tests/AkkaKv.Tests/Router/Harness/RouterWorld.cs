@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Host;
 using AkkaKv.Platform;
 using AkkaKv.Routing;
 using AkkaKv.Slots;
@@ -29,11 +30,12 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     /// <param name="shards">With one, the cluster has no slots.</param>
     /// <param name="isTrusted">Whether the masters know the router's secret.</param>
     /// <param name="limits">The router's limits.</param>
-    public RouterWorld(int shards = 1, bool isTrusted = true, RouterLimits? limits = null)
+    /// <param name="status">The status of its cluster.</param>
+    public RouterWorld(int shards = 1, bool isTrusted = true, RouterLimits? limits = null, IStatusSource? status = null)
     {
         (_hasSlots, _isTrusted) = (shards > 1, isTrusted);
         Map = SlotMap.Even([.. Enumerable.Range(0, shards).Select(index => $"shard{index}")]);
-        Loop = new RouterLoop(this, new RouterCommon(limits ?? new RouterLimits(), RouterSecret), this, _hasSlots);
+        Loop = new RouterLoop(this, new RouterCommon(limits ?? new RouterLimits(), RouterSecret) { Status = status }, this, _hasSlots);
         _masters.AddRange(Map.Shards.Select(shard => AddNode(shard, isTrusted)));
         TellMasters();
         TellRouter();
