@@ -39,6 +39,7 @@ public sealed class NewerParametersTests : IDisposable
 
     [Theory]
     [InlineData("rdma-port 6379", false)]
+    [InlineData("tls-auto-reload-interval 60", false)]
     [InlineData("tls-auto-reload-interval 60", true)]
     public void A_missing_feature_that_protects_nothing_is_named_once(string line, bool isSentinel)
     {

@@ -12,13 +12,15 @@ public sealed class TestAuthority : IDisposable
     private readonly TestDirectory _directory = new();
     private readonly X509Certificate2 _authority;
 
-    public TestAuthority()
+    /// <param name="parent">Makes it an intermediate authority, which expires in five days.</param>
+    public TestAuthority(TestAuthority? parent = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=AkkaKv test authority", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(parent is null ? "CN=AkkaKv test authority" : "CN=intermediate", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
-        _authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(30));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        _authority = parent?.Sign(request, -2, 5).CopyWithPrivateKey(key) ?? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(30));
         CaFile = _directory.Write("ca.crt", _authority.ExportCertificatePem());
         Node = Issue("node");
     }
@@ -46,7 +48,8 @@ public sealed class TestAuthority : IDisposable
     /// <param name="password">Encrypts the key; null: it is not encrypted.</param>
     /// <param name="host">The host that it is for; null: 127.0.0.1 and localhost.</param>
     /// <param name="daysLeft">Days until it expires; negative: it has expired.</param>
-    public (string CertFile, string KeyFile) Issue(string name, string? password = null, int daysLeft = 10, string? host = null)
+    /// <param name="daysOld">Days since it became valid; negative: it is not valid yet.</param>
+    public (string CertFile, string KeyFile) Issue(string name, string? password = null, int daysLeft = 10, string? host = null, int daysOld = 2)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
@@ -57,8 +60,7 @@ public sealed class TestAuthority : IDisposable
         if (host is null)
             names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
-        using var certificate = request.Create(
-            _authority, DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(daysLeft < 0 ? -1 : daysLeft), RandomNumberGenerator.GetBytes(8));
+        using var certificate = Sign(request, -daysOld, daysLeft < 0 ? -1 : daysLeft);
         var pem = password is null
             ? key.ExportPkcs8PrivateKeyPem()
             : key.ExportEncryptedPkcs8PrivateKeyPem(password, new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 10_000));
@@ -86,5 +88,14 @@ public sealed class TestAuthority : IDisposable
     {
         _authority.Dispose();
         _directory.Dispose();
+    }
+
+    private X509Certificate2 Sign(CertificateRequest request, int firstDay, int lastDay)
+    {
+        // All authorities have one name, as those of cert-manager do after a renewal.
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        using var key = _authority.GetECDsaPrivateKey()!;
+        var now = DateTimeOffset.UtcNow;
+        return request.Create(_authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now.AddDays(firstDay), now.AddDays(lastDay), RandomNumberGenerator.GetBytes(8));
     }
 }

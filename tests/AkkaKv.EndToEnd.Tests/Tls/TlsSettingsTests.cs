@@ -62,15 +62,14 @@ public sealed class TlsSettingsTests : IDisposable
         var replaced = _authority.Issue("replaced");
         File.Copy(replaced.CertFile, fresh.CertFile, overwrite: true);
         File.Copy(replaced.KeyFile, fresh.KeyFile, overwrite: true);
-        Assert.Equal("fresh", await SubjectAsync());
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-cert-file", fresh.CertFile)).Text);
         Assert.Equal("replaced", await SubjectAsync());
 
-        // With an interval the node does that by itself.
+        // The node does that by itself, whatever Valkey's interval says.
         var renewed = _authority.Issue("renewed");
         File.Copy(renewed.CertFile, fresh.CertFile, overwrite: true);
         File.Copy(renewed.KeyFile, fresh.KeyFile, overwrite: true);
-        Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-auto-reload-interval", "1")).Text);
+        Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-auto-reload-interval", "3600")).Text);
         await Eventually.TrueAsync("the renewed certificate is shown", async () => await SubjectAsync() == "renewed");
 
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-auth-clients", "yes")).Text);

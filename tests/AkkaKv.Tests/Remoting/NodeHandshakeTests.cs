@@ -34,6 +34,9 @@ public sealed class NodeHandshakeTests
     }
 
     [Fact]
+    public async Task A_missing_previous_secret_is_not_an_empty_one() => Assert.IsType<NodeRefusedException>((await ShakeHandsAsync("", "a secret")).Answer);
+
+    [Fact]
     public async Task A_node_that_is_called_by_another_ones_address_refuses_so_that_nobody_can_hand_a_proof_on()
     {
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret", meant: "tcp://nodes@10.0.0.3:3");

@@ -6,6 +6,7 @@ using Akka.Remote;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Remoting;
@@ -63,6 +64,36 @@ public sealed class NodeTransportTests : IDisposable
         var refusal = await refusals.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
         Assert.Contains("the secure cookies differ", refusal.Cause.GetBaseException().Message);
         Assert.Equal("here", await wrong.Sys.ActorSelection("/user/echo").Ask<string>("here", Deadline));
+    }
+
+    [Theory]
+    [InlineData("old-secret")]
+    [InlineData("new-secret")]
+    public async Task During_a_rotation_the_first_message_to_and_from_a_node_with_one_secret_arrives(string secret)
+    {
+        var both = Start(rotating: new RotatingSecret(new SecretPair("new-secret", "old-secret")));
+        var (called, caller) = (Start(secret: secret), Start(secret: secret));
+        both.Echo("echo");
+        called.Echo("echo");
+
+        Assert.Equal("out", await both.At(called, "echo").Ask<string>("out", Deadline));
+        Assert.Equal("in", await caller.At(both, "echo").Ask<string>("in", Deadline));
+    }
+
+    [Fact]
+    public async Task After_a_rotation_the_old_secret_opens_no_link_and_open_links_stay()
+    {
+        var secret = new RotatingSecret(NodeSystem.Secret);
+        var (node, early, late) = (Start(rotating: secret), Start(), Start());
+        node.Echo("echo");
+        Assert.Equal("before", await early.At(node, "echo").Ask<string>("before", Deadline));
+
+        secret.Change(new SecretPair("new-secret"));
+
+        late.Sys.EventStream.Subscribe(late.TestActor, typeof(AssociationErrorEvent));
+        late.At(node, "echo").Tell("let me in", ActorRefs.NoSender);
+        Assert.Contains("the secure cookies differ", (await late.ExpectMsgAsync<AssociationErrorEvent>(Deadline)).Cause.GetBaseException().Message);
+        Assert.Equal("after", await early.At(node, "echo").Ask<string>("after", Deadline));
     }
 
     /// <summary>With Akka.NET's own transport and TLS, one failed handshake ends the node that has called.</summary>
@@ -179,9 +210,9 @@ public sealed class NodeTransportTests : IDisposable
 
     private static TlsSettings Tls(TestAuthority authority) => new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
 
-    private NodeSystem Start(string settings = "", string secret = NodeSystem.Secret, TlsSettings? tls = null, int port = 0)
+    private NodeSystem Start(string settings = "", string secret = NodeSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
     {
-        var system = new NodeSystem(secret, settings, tls, port);
+        var system = new NodeSystem(secret, settings, tls, port, rotating: rotating);
         _systems.Add(system);
         return system;
     }
