@@ -23,6 +23,13 @@ public sealed class TlsContext
     /// <summary>What is in force.</summary>
     public TlsSettings Settings => _state.Settings;
 
+    /// <summary>Why the files are not in use as they are now; null if they are. Their watcher sets it.</summary>
+    public string? ReloadProblem
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
@@ -62,7 +69,7 @@ public sealed class TlsContext
             if (_state.Server is not null && state.Server is null)
                 throw new TlsFailure("cert-file", "the TLS port needs a certificate");
             TlsReplacement.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
-            _state = state;
+            (_state, ReloadProblem) = (state, null);
         }
 
         SettingsChanged?.Invoke();
@@ -117,6 +124,9 @@ public sealed class TlsContext
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             CertificateChainPolicy = TrustOnly(state.Credentials.Authorities),
             RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
+
+            // A session ticket holds no intermediate certificates, and a server of ours verifies the client again when it resumes.
+            AllowTlsResume = state.Credentials.Client is not { IntermediateCertificates.Count: > 0 },
         };
     }
 
@@ -204,6 +214,9 @@ public sealed class TlsContext
             AllowTlsResume = settings.SessionCaching,
             AllowRenegotiation = false,
         };
+
+        // Clients that resume a session do not send their intermediate certificates again. Those are usually ours, too.
+        server.CertificateChainPolicy.ExtraStore.AddRange(credentials.ServerChain[1..]);
         return new State(settings, credentials, suites, server);
     }
 

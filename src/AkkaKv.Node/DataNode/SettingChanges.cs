@@ -11,13 +11,9 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class SettingChanges(
     DataNodeContext context, NodePasswords passwords, KeyspaceTurn turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence, NodeAof aof, StatusReports status)
 {
-    /// <summary>Timers do not take the longest interval that can be set, and an early reload does no harm.</summary>
-    private const int ReloadMaxSeconds = 86_400;
-
     private readonly SettingEffects _effects = new(turn.Engine.Settings);
     private readonly HashSet<ConfigParameter> _namedInLog = [];
     private ConfigurationRewrite? _rewrite;
-    private long _reloadGeneration;
 
     private ServerSettings InForce => turn.Engine.Settings;
 
@@ -65,7 +61,6 @@ internal sealed class SettingChanges(
             "nothing" => LogThreshold.Nothing,
             _ => LogThreshold.Warning,
         }));
-        _effects.On(Setting.TlsReloadSeconds, _ => ReloadTlsLater(++_reloadGeneration));
         _effects.On(Setting.ClientOutputBufferLimit, _ =>
         {
             turn.Limits.Read(InForce);
@@ -74,22 +69,5 @@ internal sealed class SettingChanges(
         });
         if (context.Settings.HasShards)
             _effects.On(Setting.ClusterNodeTimeoutMs, timeout => status.NodeTimeoutMs = timeout);
-    }
-
-    /// <summary>Reads the certificates again after <c>tls-auto-reload-interval</c>. Setting the interval begins a new generation, which ends the timers of earlier ones.</summary>
-    private void ReloadTlsLater(long generation)
-    {
-        var seconds = InForce.Get(Setting.TlsReloadSeconds);
-        if (seconds == 0)
-            return;
-        context.Later(Math.Min(seconds, ReloadMaxSeconds) * 1000L, () =>
-        {
-            if (generation != _reloadGeneration)
-                return;
-            tls.Touch(Setting.TlsCertFile);
-            if (tls.Apply(InForce) is { } problem)
-                context.Log.Warning("The certificates in use are kept. {0}", problem);
-            ReloadTlsLater(generation);
-        });
     }
 }

@@ -62,9 +62,12 @@ public sealed class AuthorityRotationTests
             Assert.True(await CanTalkAsync(process.Tls, peer.Tls, isClusterLink).WaitAsync(Deadline), $"as the client, round {round}");
             Assert.True(await CanTalkAsync(peer.Tls, process.Tls, isClusterLink).WaitAsync(Deadline), $"as the server, round {round}");
         }
+
+        for (var round = 0; round < 2; round++)
+            Assert.True(await CanTalkAsync(process.Tls, process.Tls, isClusterLink, alwaysResumes: true).WaitAsync(Deadline), $"an application of the same issuer, round {round}");
     }
 
-    private static async Task<bool> CanTalkAsync(TlsContext client, TlsContext server, bool isClusterLink)
+    private static async Task<bool> CanTalkAsync(TlsContext client, TlsContext server, bool isClusterLink, bool alwaysResumes = false)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -78,7 +81,9 @@ public sealed class AuthorityRotationTests
             if (isClusterLink)
                 return await NodeTls.ConnectAsync(plain, client, default);
             var stream = new TlsStream(plain);
-            await stream.AuthenticateAsClientAsync(client.ClientOptions("localhost"));
+            var options = client.ClientOptions("localhost");
+            options.AllowTlsResume |= alwaysResumes;
+            await stream.AuthenticateAsClientAsync(options);
             return stream;
         }
 
