@@ -54,7 +54,7 @@ function loseNode(status, { name, nodes }) {
     shards: [name],
     text: `${nodes[2].address} is down.`,
     advice: 'Start it again. If it is gone for good, remove it.',
-    command: `akkakv cluster remove ${pod('sentinel', 0, 26379)} ${nodes[2].address}`,
+    command: `redis-cli -u redis://${pod('sentinel', 0, 26379)} SENTINEL FORGET ${name} ${nodes[2].address}`,
   });
 }
 
