@@ -39,6 +39,7 @@ internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirect
             ProductVersion = ProcessStatistics.ProductVersion,
             ClusterId = profile.ClusterId,
             RedisVersion = profile.RedisVersion,
+            Zone = profile.Zone,
         };
     }
 }

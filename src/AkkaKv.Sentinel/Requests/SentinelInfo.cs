@@ -49,6 +49,9 @@ public sealed record SentinelFacts(
 
     /// <summary>The version that it reports.</summary>
     public RedisVersion RedisVersion { get; init; }
+
+    /// <summary>The zone that it names; empty: none.</summary>
+    public string Zone { get; init; } = "";
 }
 
 /// <summary>INFO of a sentinel: sections server, clients, stats, cpu and sentinel, with Redis's field names.</summary>
@@ -110,6 +113,7 @@ public static class SentinelInfo
         ("uptime_in_seconds", Text(facts.UptimeSeconds)),
         ("uptime_in_days", Text(facts.UptimeSeconds / 86_400)),
         ("executable", facts.Executable),
+        ("availability_zone", facts.Zone),
         ("akkakv_version", facts.ProductVersion),
         .. facts.ClusterId.Length > 0 ? [("cluster_id", facts.ClusterId)] : Array.Empty<(string, string)>(),
     ];

@@ -25,8 +25,9 @@ public sealed class ZonePlanner(int nodesPerShard)
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
-    /// <summary>A shard that has too few members, as after lending one.</summary>
-    public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard => shard.Members.Count < nodesPerShard);
+    /// <summary>A shard that may have lent a replica. Without a quorum only one that is all in one zone lends; any other is short for another reason.</summary>
+    public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
+        shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
     /// <summary>The shortest sequence that begins with a free node. Each further step uses the node that the last one has freed.</summary>
     private (ZoneStep First, int Steps)? Replace(ZoneLayout layout)
@@ -64,8 +65,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     {
         if (layout.Free.MinBy(free => (free.ShardName != lacking.Name, Cost(lacking, free.Node)))?.Node is not { } incoming)
             return null;
-        var mayWait = layout.Free.Count == 1 && lacking.Members.Count >= Math.Max(LenderMembersMin, nodesPerShard - 1);
-        return (mayWait ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
+        return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
     }
 
     /// <summary>The step by which another shard takes a node that does not suit the shard that lacks one.</summary>

@@ -27,6 +27,7 @@ internal sealed class ZoneRepair(NodeRoster roster, PlaceTimes times, IPlaceEffe
     private ((ZoneStep, Stage) Order, long Since)? _ready;
     private (string ShardName, long SeenAt)? _refilled;
     private ZoneStep? _active;
+    private long? _activeAt;
 
     private enum Stage
     {
@@ -40,7 +41,7 @@ internal sealed class ZoneRepair(NodeRoster roster, PlaceTimes times, IPlaceEffe
         Switch,
     }
 
-    /// <summary>Whether steps may begin. One that is under way is finished in any case.</summary>
+    /// <summary>Whether steps may begin. One that is under way when this is turned off is finished.</summary>
     public bool IsOn { get; set; } = true;
 
     /// <summary>The shard for which the present step needs a free node; null if it does not need this one.</summary>
@@ -73,14 +74,15 @@ internal sealed class ZoneRepair(NodeRoster roster, PlaceTimes times, IPlaceEffe
         var origin = step.Incoming is { } incoming ? roster.Nodes[incoming.Node].ShardName : step.ShardName;
         var lacking = _planner.FindShort(layout);
         var isUnderWay = lacking is not null || (step.Incoming is not null && origin == step.ShardName);
-        _begun = !IsOn && !isUnderWay ? null : _begun?.Step == step ? _begun : (step, now);
+        var mayAct = IsOn || (isUnderWay && now - _activeAt < PlaceTimes.RestartMs);
+        _begun = !mayAct ? null : _begun?.Step == step ? _begun : (step, now);
         if (_begun is not { } begun || (now - begun.Since) / StepMaxMs % 2 == 1)
         {
             _ready = null;
             return;
         }
 
-        _active = step;
+        (_active, _activeAt) = (step, now);
         _refilled = lacking is null ? null : (lacking.Name, now);
         Advance(step, origin, isUnderWay, layout, view, now);
     }
