@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
@@ -62,6 +63,44 @@ public sealed class FoundShardsTests : IDisposable
         using var http = new HttpClient();
         Assert.True((await http.GetAsync(new Uri($"http://127.0.0.1:{_basePort + RouterHttp}/health/ready"))).IsSuccessStatusCode);
         await counting.AssertNothingLostAsync();
+    }
+
+    [Fact]
+    public async Task Every_shard_takes_writes_and_loses_none_when_a_whole_zone_is_killed()
+    {
+        int[] numbers = [1, 2, 3, 4, 5, 6];
+        string[] keys = [.. Enumerable.Range(0, 50).Select(number => $"key:{number}")];
+        static int ZoneOf(int number) => (number + 1) / 2;
+        foreach (int number in numbers)
+            Start(Data + number, "roles=data", $"gateway.port={_basePort + Data + number}", $"zone=zone{ZoneOf(number)}");
+        await Eventually.TrueAsync("two shards with slots, each in three zones", async () =>
+        {
+            foreach (int number in numbers)
+            {
+                if (QuorumReport.TryRead(await RespConnection.InfoAsync(_basePort + Data + number, "replication", "quorum_standing")) is not { IsWhole: true } quorum
+                    || !numbers.Where(other => quorum.Members.Contains($"127.0.0.1:{_basePort + Data + other}")).Select(ZoneOf).SequenceEqual([1, 2, 3]))
+                {
+                    return false;
+                }
+            }
+
+            return (await NodesAsync()).Count(node => node.SlotCount > 6_000) == 2;
+        }, Patience);
+        await AddToAllAsync("before");
+
+        int zone = ZoneOf((await NodesAsync()).First(node => node.IsMaster).Number);
+        foreach (int port in numbers.Where(number => ZoneOf(number) == zone).Select(number => Data + number).Append(Sentinel + zone))
+            _processes[port].Kill();
+
+        await AddToAllAsync("after");
+        foreach (string key in keys)
+            Assert.Equal("2", (await RespConnection.OnceAsync(_basePort, "SCARD", key)).Text);
+
+        async Task AddToAllAsync(string member)
+        {
+            foreach (string key in keys)
+                await Eventually.TrueAsync($"a write to {key}", async () => !(await RespConnection.OnceAsync(_basePort, "SADD", key, member)).IsError, Patience);
+        }
     }
 
     [RequiresProgram("redis-cli")]

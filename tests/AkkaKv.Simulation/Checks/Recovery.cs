@@ -25,6 +25,8 @@ internal sealed class Recovery(ClusterWorld world, LossBudget budget)
             missing = new LossRecovery(world, _convergence).Run(DurationMaxMs);
         if (missing is not null && IncrementRepair.TryRun(world))
             missing = _convergence.Await(DurationMaxMs);
+        if (missing is null && new ZoneSpread(world).Await())
+            missing = _convergence.Await(DurationMaxMs);
         if (missing is not null)
             throw new InvariantViolation("convergence", missing);
         _routerEpochs.Check();

@@ -33,6 +33,9 @@ internal sealed record ClusterOptions
     /// <summary>The sentinels run in the processes of the first data nodes.</summary>
     public bool SentinelsShareHosts { get; init; }
 
+    /// <summary>One letter for the zone of each data node, repeated as needed. The sentinels take the zones in turn. Empty: no node names a zone.</summary>
+    public string Zones { get; init; } = "";
+
     public bool HasQuorum { get; init; } = true;
 
     /// <summary><c>appendfsync</c>; null: there is no append-only file.</summary>
@@ -102,6 +105,7 @@ internal sealed record ClusterOptions
         $"{NodesPerShard}-nodes",
         $"{Sentinels}-sentinels",
         SentinelsShareHosts ? "shared-hosts" : "own-hosts",
+        .. Zones.Length > 0 ? (string[])["zones"] : [],
         HasQuorum ? "quorum" : "no-quorum",
         .. AppendFsync is null ? (string[])["no-aof"] : ["aof", $"fsync-{AppendFsync}"],
         .. MaxMemoryBytes > 0 ? (string[])["maxmemory"] : [],
@@ -165,11 +169,13 @@ internal sealed record ClusterOptions
             Workload = workload with { CacheBytes = 6 << 20 },
         };
         options = DrawRareEvents(options, random);
-        return PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
+        options = PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
+        return PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
     }
 
     public override string ToString() =>
-        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}\n"
+        $"{Layout}, {Shards} x {NodesPerShard} data nodes, {Sentinels} sentinels{(SentinelsShareHosts ? " on their hosts" : "")}, {Routers} routers, quorum {HasQuorum}{(HasPassword ? ", with a password" : "")}"
+        + (Zones.Length > 0 ? $", zones {Zones}\n" : "\n")
         + $"{string.Join(' ', DataSettings.Concat(SentinelSettings))}\n"
         + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, {Weather}\n{Workload}";
 
@@ -192,6 +198,9 @@ internal sealed record ClusterOptions
         EvictsByModification = random.Chance(0.5) && options.Eviction is EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLru,
         Workload = options.Workload with { HasNewerCommands = true, RedisVersion = random.Pick(RedisVersion.Redis70, RedisVersion.Redis88) },
     };
+
+    private static ClusterOptions DrawZones(ClusterOptions options, SimulationRandom random) =>
+        random.Chance(options.Layout == Layout.FoundShards ? 0.4 : 0.1) ? options with { Zones = random.Pick("abc", "abc", "aabbcc", "aabbcc", "ab", "abcd") } : options;
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

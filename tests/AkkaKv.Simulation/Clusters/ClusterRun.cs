@@ -142,6 +142,7 @@ internal sealed class ClusterRun
     private void PlayRound(bool restores)
     {
         var backup = restores && BackupRestore.Fits(_world.Options) ? BackupRestore.TakeBackup(_world) : null;
+        new ZoneSpread(_world).Disturb();
         _faults.Begin();
         _tool?.BeginFaults();
         _world.Run(_world.Random.Between(5_000, 20_000));

@@ -16,6 +16,7 @@ internal sealed class Host
     public Host(ClusterWorld world, HostPlan plan)
     {
         (_world, Plan, IsWanted) = (world, plan, !plan.IsSpare);
+        Zone = world.Topology.FirstZoneOf(plan);
         var (random, options) = (world.Random, world.Options);
         Hardware = new Hardware
         {
@@ -36,6 +37,9 @@ internal sealed class Host
     public string Name => Plan.Name;
 
     public string Address => Plan.Address;
+
+    /// <summary>The zone in its configuration; empty: none.</summary>
+    public string Zone { get; set; }
 
     /// <summary>Where its process keeps its files.</summary>
     public string Directory => $"/data/{Name}";

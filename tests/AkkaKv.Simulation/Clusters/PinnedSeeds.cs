@@ -14,4 +14,7 @@ internal static class PinnedSeeds
 
     /// <summary>These never draw a backup or copy.</summary>
     public static IReadOnlyList<ulong> WithoutTools { get; } = [.. WithOlderCommands, 2000823];
+
+    /// <summary>These never draw zones.</summary>
+    public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013, 3030245, 5000135];
 }

@@ -61,8 +61,16 @@ internal sealed class Topology
     /// <summary>Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
+    /// <summary>The zone in which a host begins. Routers are beside the clients, in none.</summary>
+    public string FirstZoneOf(HostPlan host)
+    {
+        var (zones, hosts) = host.Roles.HasFlag(RoleSet.Data) ? (_options.Zones, DataNodes) : (string.Concat(_options.Zones.Distinct().Order()), Sentinels);
+        return zones.Length == 0 || host.Roles == RoleSet.Gateway ? "" : $"{zones[hosts.ToList().IndexOf(host) % zones.Length]}";
+    }
+
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
-    public IReadOnlyList<string> SettingsOf(Host host) => [.. Common(host.Plan).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
+    public IReadOnlyList<string> SettingsOf(Host host) =>
+        [.. Common(host.Plan).Concat(host.Zone.Length > 0 ? [$"zone={host.Zone}"] : []).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan)).Select(setting => "akkakv." + setting)];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 

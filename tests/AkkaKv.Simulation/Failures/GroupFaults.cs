@@ -11,11 +11,19 @@ internal static class GroupFaults
         new("wipe-group", WipeAllButOne) { Fits = options => options.HasQuorum },
         new("sentinel-outage", StopSentinels) { Fits = options => !options.SentinelsShareHosts },
         new("redeploy", (scene, _) => Redeploy(scene)) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false, AppendFsync: not null } },
+        new("zone-outage", LoseZone) { Fits = options => options.Zones.Length > 0, ChanceMin = 0.6 },
     ];
 
     private const long DowntimeMaxMs = 2_000;
 
     private static bool CauseAt(IEnumerable<Host> hosts, FaultScene scene, string fault) => hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
+
+    private static bool LoseZone(FaultScene scene, Host host)
+    {
+        var (durationMs, fault, hasHappened) = (scene.DrawDurationMs(), scene.Random.Pick("kill", "power-cut", "pause"), false);
+        scene.Lasting(durationMs, durationMs + 500, () => hasHappened = host.Zone.Length > 0 && CauseAt(scene.World.Hosts.Where(other => other.Zone == host.Zone), scene, fault));
+        return hasHappened;
+    }
 
     /// <summary>The budget of losses decides whether more than the first node is hit.</summary>
     private static bool WipeAllButOne(FaultScene scene, Host host)

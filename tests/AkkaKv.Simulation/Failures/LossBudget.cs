@@ -73,7 +73,11 @@ internal sealed class LossBudget
         _suspectUntilMs.Clear();
     }
 
-    private bool HasSuspectPeer(Host node) => _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node);
+    private bool HasSuspectPeer(Host node) =>
+        _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node) || IsLending(MembersAround(node));
+
+    /// <summary>A shard that has lent a replica for a repair of the zones needs all its other members.</summary>
+    private bool IsLending(IReadOnlyList<string> members) => _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
     /// <summary>Whether another node of a declared shard has never been admitted to the quorum. It counts no more than one that has lost its files.</summary>
     private bool AwaitsMember(Host node) =>
@@ -112,6 +116,8 @@ internal sealed class LossBudget
         // A node does not know its members before it has loaded its files.
         if (info.Quorum is not { IsLoading: true })
             _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
+        if (info.Quorum?.Members is { } members && IsLending(members))
+            MayNeedOperator |= _suspectUntilMs.Keys.Any(suspect => members.Contains(suspect.Plan.DataAddress));
         if (info.Quorum is { IsWhole: true })
             _admitted.Add(node);
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")

@@ -6,7 +6,6 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>Increments a key again and again on one connection, and expects the next number each time.</summary>
 internal sealed class CountingClient
 {
-    private const long PauseMs = 10;
     private const long TimeoutMs = 30_000;
 
     private readonly EventQueue _queue;
@@ -20,6 +19,8 @@ internal sealed class CountingClient
         (_queue, _link, _key) = (queue, link, key);
         Increment();
     }
+
+    public long PauseMs { get; init; } = 10;
 
     /// <summary>How far it has counted. Fails the test if it got an error, a wrong number or a disconnect.</summary>
     public long Count

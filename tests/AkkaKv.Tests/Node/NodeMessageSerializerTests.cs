@@ -20,6 +20,8 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new DataNodeStatus("::1", 1, "", true, "", 0, false, 0, 0),
         new DataNodeStatus("10.0.0.1", 6379, new string('a', 40), true, "", 0, false, 5, 100) { MayDiffer = true, Quorum = "epoch=3,whole=1,name=10.0.0.1:6379,members=10.0.0.1:6379 10.0.0.2:6379" },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Hostname = "db-1.example", NodeTimeoutMs = 5_000 },
+        new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "north" },
+        new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "" },
         new ShardLoadTold(new ShardLoad("shard1", 1L << 40, 30_000) { IsIndivisible = true }),
         new ShareAsked(new ShareToMove("shard1", "shard2", 0.25), 7),
         new ShareAsked(new ShareToMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
