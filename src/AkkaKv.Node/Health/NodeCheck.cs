@@ -33,7 +33,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
 
         if (node.Seen.IsConnected && !node.CountsAsDown)
             return new("node_silent", Severity.Degraded, "A data node does not answer INFO", "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
-        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which takes its place while the shard has a majority." : "";
+        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which takes its place while the shard has a majority. If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
         return new("node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
             Commands = [Finding.Kubectl(node.Address, "describe pod")],

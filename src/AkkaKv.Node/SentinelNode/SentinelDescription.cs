@@ -1,0 +1,37 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>The part of a sentinel's view that is not about masters. Only operators read it.</summary>
+internal sealed class SentinelDescription(NodeSettings settings, SentinelProfile profile, SentinelShards? shards)
+{
+    private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
+
+    /// <summary>Remembers the voters' zones, which they cannot tell once they are down.</summary>
+    public void Hear(NodeAnnouncement node)
+    {
+        if (profile.Voters?.Includes(node.Id) == true)
+            _voters[node.Id] = node;
+    }
+
+    public SentinelOutlook Describe() => new([], [])
+    {
+        Self = new ProcessOutlook(profile.MyId, settings.Name, profile.Identity.Address.ToString(), settings.Zone),
+        Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
+        Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
+        HasShards = settings.HasShards,
+        NodesPerShard = settings.FoundShards?.NodesPerShard ?? 0,
+        IsBalancePaused = profile.Options.Balance == false,
+    };
+
+    /// <summary>A process that also holds data announces its data port, and not its sentinel's.</summary>
+    private ProcessOutlook DescribeVoter(string name)
+    {
+        var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);
+        var heard = _voters.GetValueOrDefault(id);
+        return new ProcessOutlook(id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
+    }
+}
