@@ -13,7 +13,7 @@ public static class NodeHealth
             return "does not answer: it starts, or a script holds it up";
         if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
             return reason;
-        if (report is { Data: null, Router: null, Sentinel: { Slots: not null, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
+        if (report is { Data: null, Router: null, Sentinel: { Process.HasShards: true, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
             return "hears too few of the other sentinels";
         if (report.Data is not { } data)
             return null;

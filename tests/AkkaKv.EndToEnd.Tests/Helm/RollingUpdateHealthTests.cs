@@ -2,7 +2,6 @@ using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
-using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
@@ -30,7 +29,7 @@ public sealed class RollingUpdateHealthTests
         var address = new HostPort("127.0.0.1", 1);
         var sentinels = Enumerable.Range(0, 3).Select(index => new PeerReport($"s{index}", address, IsDown: index >= heard, SeesMasterDown: false));
         var master = new MasterReport("shard1", "ok", address, 0, Quorum: 2, 1000, 1000, 1, "", [], [.. sentinels], []);
-        var report = new SentinelReport("", [master], []) { Slots = hasShards ? SlotMap.Even(["shard1"]) : null };
+        var report = new SentinelReport("", [master], []) { Process = new([], []) { HasShards = hasShards } };
 
         Assert.Equal(isReady, NodeHealth.Problem(new NodeReport { Sentinel = report }) is null);
     }
