@@ -34,7 +34,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
-    private readonly HeardProcesses _heard;
+    private readonly SentinelDescription _description;
     private readonly SentinelPasswordFiles _passwordFiles;
     private ForeignNodes _foreign = ForeignNodes.None;
 
@@ -65,7 +65,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _heard = new HeardProcesses(settings, _profile, machine.Clock);
+        _description = new SentinelDescription(settings, _profile, _shards);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReports(_masters, _peers, _shards, ownNode);
 
@@ -131,7 +131,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<PeerMessage>(OnPeerMessage);
         Receive<NodeAnnouncement>(announcement =>
         {
-            _heard.Hear(announcement);
+            _description.Hear(announcement);
             reports.OnAnnouncement(announcement, Sender.GetNode(), Sender.AsMailbox(Self));
         });
         Receive<DataNodeStatus>(reports.OnStatus);
@@ -145,7 +145,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<ClusterRemembered>(OnCluster);
         Receive<Listen>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
-            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map, _heard.Describe())));
+            new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map, _description.Describe())));
     }
 
     private void ReceiveFromMonitors(NodeReports reports, SentinelScripts scripts)
