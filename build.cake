@@ -114,12 +114,18 @@ Task("Publish")
 
 Task("Docker")
     .Description("Builds the images, and tries every compose file: a failover, two shards, scaling, and the image in the place of Redis.")
-    .Does(() =>
+    .Does(() => RunScript("docker/try-topology"));
+
+Task("Kubernetes")
+    .Description("The Helm chart on a real Kubernetes, under a client that checks its writes: deleted pods, scaling, upgrades, a restore.")
+    .Does(() => RunScript("tests/kubernetes/run all"));
+
+void RunScript(string command)
 {
-    var code = StartProcess("bash", new ProcessSettings { Arguments = "docker/try-topology" });
-    if (code == 77) Warning("The topology was not tried; the reason stands above.");
-    else if (code != 0) throw new CakeException($"docker/try-topology failed (exit code {code}).");
-});
+    var code = StartProcess("bash", new ProcessSettings { Arguments = command });
+    if (code == 77) Warning($"{command} was not tried; the reason stands above.");
+    else if (code != 0) throw new CakeException($"{command} failed (exit code {code}).");
+}
 
 string PassOn(params string[] names) => string.Join(" ", names.Where(name => HasArgument(name)).Select(name => $"--{name} \"{Argument<string>(name)}\""));
 
