@@ -105,8 +105,9 @@ public sealed class HoconParser
         }
         else
         {
+            // The error does not quote the key, which may be the rest of an unquoted password.
             if (_in.Current is '=' or ':') _in.Advance();
-            else if (_in.Current != '{') _in.Fail($"expected '=', ':' or '{{' after the key '{string.Join('.', keys)}', found {HoconReader.Name(_in.Current)}");
+            else if (_in.Current != '{') _in.Fail($"expected '=', ':' or '{{' after a key, found {HoconReader.Name(_in.Current)}; a value with a comma must be in double quotes");
             ParseValue(value, value, fieldPath);
         }
         holder.Assign(keys[^1], value);

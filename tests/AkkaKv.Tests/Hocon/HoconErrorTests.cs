@@ -43,6 +43,10 @@ public class HoconErrorTests
         Assert.EndsWith("${a} refers to itself.", Assert.Throws<HoconException>(() => HoconParser.Parse(text)).Message);
 
     [Fact]
+    public void The_rest_of_an_unquoted_password_is_not_shown() =>
+        Assert.DoesNotContain("sesame", Assert.Throws<HoconException>(() => HoconParser.Parse("password = open,sesame")).Message);
+
+    [Fact]
     public void What_is_nested_too_deeply_is_an_error_and_not_the_end_of_the_process()
     {
         const int Depth = 20_000;
