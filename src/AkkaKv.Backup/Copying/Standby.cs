@@ -45,7 +45,7 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
         if (_state.Mark is { Job: Job } own && own.Description == sourceName)
             return own.SuspendedAt;
         if (former?.Mark is not null && _state.Mark is null)
-            throw new BackupException(Failure.InUse, "The target's marks are gone, as after a promotion. This copy has stopped, because clients may be using it.");
+            throw TargetClaim.MarksAreGone(Job);
         if (!options.Replaces && _state.Mark is { } mark)
             throw new BackupException(Failure.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
         if (!options.Replaces && _state.Keys > 0)

@@ -36,6 +36,11 @@ internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOp
     /// <summary>The marks of a suspended run whose data the caller may rely on. If they have changed at the start, everything is lost.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
+    /// <summary>Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
+    public static BackupException MarksAreGone(string job) => new(
+        Failure.InUse,
+        $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: start again with --replace.");
+
     /// <summary>Like <see cref="TargetMasters.RetryAsync"/>, but the outcome of every earlier transaction is known before the step runs.</summary>
     public Task RetryAsync(Func<Task> step, CancellationToken stop) => masters.RetryAsync(
         async () =>
@@ -130,7 +135,7 @@ internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOp
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
         if (_known is { } known && found.Count == 0 && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
-            throw new BackupException(Failure.InUse, $"The target has no marks and has left import-mode, as after a promotion. This {options.Job} has stopped, because clients may be using it.");
+            throw MarksAreGone(options.Job);
     }
 
     /// <summary>Why a shard may have lost data even if all marks are right.</summary>

@@ -64,6 +64,11 @@ internal sealed class SlotImports(CommandEngine engine)
         }
 
         session.Import = new SlotImport(move, session);
+        if (cluster.View.Map.RangesOf(cluster.ShardName).Count == 0)
+        {
+            engine.ShardSettings.ResetImportMode(session);
+        }
+
         cluster.SetImport(session.Import);
         foreign.Proofs.BeginImport(move);
         foreign.LookAgain();

@@ -71,6 +71,19 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
+    /// <summary>
+    /// Before a shard gets its first slots. No restore or copy waits for a shard without slots, so it may have missed the end of import-mode, and a source that has restarted
+    /// since says nothing of it. A source that is in import-mode turns it on again.
+    /// </summary>
+    public void ResetImportMode(ClientSession source)
+    {
+        if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
+        {
+            engine.Settings.ImportMode = false;
+            Changed(source, [(Setting.ImportMode.Name, "no")]);
+        }
+    }
+
     /// <summary>ACL SETUSER has changed a user.</summary>
     public void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
     {

@@ -50,12 +50,15 @@ internal sealed class TargetCluster
         World.MoveChecker.AwaitEnd();
     }
 
-    /// <summary>A node that stays in import-mode would let nothing expire as a master.</summary>
+    /// <summary>A node that stays in import-mode would let nothing expire as a master. A shard without slots leaves it when it gets some.</summary>
     public void ExpectRelease(string what)
     {
-        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]) is { } importing)
+        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }] && ServesSlots(node)) is { } importing)
             throw new InvariantViolation("release", $"after {what}, {importing} is still in import-mode");
     }
+
+    private static bool ServesSlots(Host node) =>
+        ClusterData.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges] || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
 
     /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
