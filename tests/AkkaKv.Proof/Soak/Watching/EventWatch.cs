@@ -24,7 +24,7 @@ internal sealed class EventWatch(ProofTopology topology, RunClock clock, Timelin
     {
         await using var log = new StreamWriter(file) { AutoFlush = true };
         await Task.WhenAll(topology.Sentinels.Select(sentinel =>
-            SentinelEvents.ListenAsync(sentinel.Plan.Address, null, (name, payload) => Observe(log, sentinel.Name, name, payload), stop)));
+            SentinelEvents.ListenAsync(sentinel.Plan.Address, null, password: "", (name, payload) => Observe(log, sentinel.Name, name, payload), stop)));
     }
 
     private void Observe(StreamWriter log, string sentinel, string name, string payload)
