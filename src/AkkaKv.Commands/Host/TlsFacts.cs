@@ -4,14 +4,7 @@ namespace AkkaKv.Commands.Host;
 /// <param name="Server">The one that clients see.</param>
 /// <param name="Client">The separate one for outgoing links.</param>
 /// <param name="Authority">The trusted authority that expires first.</param>
-public readonly record struct TlsFacts(CertificateFacts? Server, CertificateFacts? Client, CertificateFacts? Authority)
-{
-    /// <summary>Whether the renewal of one of them is overdue.</summary>
-    public bool ExpiresSoon { get; init; }
-
-    /// <summary>Whether changed files cannot be used.</summary>
-    public bool HasReloadFailed { get; init; }
-}
+public readonly record struct TlsFacts(CertificateFacts? Server, CertificateFacts? Client, CertificateFacts? Authority);
 
 /// <summary>What INFO shows of a certificate.</summary>
 /// <param name="Serial">Its serial number in hexadecimal digits.</param>

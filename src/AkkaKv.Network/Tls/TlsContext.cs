@@ -23,13 +23,6 @@ public sealed class TlsContext
     /// <summary>What is in force.</summary>
     public TlsSettings Settings => _state.Settings;
 
-    /// <summary>Why the files are not in use as they are now; null if they are. Their watcher sets it.</summary>
-    public string? ReloadProblem
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
-
     /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
@@ -69,7 +62,7 @@ public sealed class TlsContext
             if (_state.Server is not null && state.Server is null)
                 throw new TlsFailure("cert-file", "the TLS port needs a certificate");
             TlsReplacement.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
-            (_state, ReloadProblem) = (state, null);
+            _state = state;
         }
 
         SettingsChanged?.Invoke();

@@ -14,8 +14,8 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
 
     private readonly Dictionary<string, (DateTimeOffset ExpiresAt, DateTimeOffset RepeatAt)> _warned = [];
 
-    /// <summary>The earliest expiry of each kind.</summary>
-    public static IReadOnlyList<CertificateReport> Describe(TlsContext tls, DateTimeOffset now)
+    /// <summary>The earliest expiry of each kind. Safe from any thread.</summary>
+    public IReadOnlyList<CertificateReport> Describe(DateTimeOffset now)
     {
         var (server, client, authority) = tls.FirstToExpire;
         CertificateReport?[] reports = [Describe("server", server, now), Describe("client", client, now), Describe("authority", authority, now)];
@@ -25,7 +25,7 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
     /// <summary>Writes the lines that are due.</summary>
     public void Warn(DateTimeOffset now)
     {
-        foreach (var certificate in Describe(tls, now).Where(certificate => certificate.ExpiresSoon))
+        foreach (var certificate in Describe(now).Where(certificate => certificate.ExpiresSoon))
         {
             var (kind, expiresAt, _) = certificate;
             if (_warned.TryGetValue(kind, out var warned) && warned.ExpiresAt == expiresAt && now < warned.RepeatAt)

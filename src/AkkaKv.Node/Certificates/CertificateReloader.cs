@@ -18,12 +18,12 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 
     private readonly Lock _lock = new();
     private readonly CertificateExpiry _expiry = new(tls, log);
-    private FileWatch? _watch;
+    private volatile FileWatch? _watch;
     private IDisposable? _timer;
     private bool _isDisposed;
 
     /// <summary>What the watcher's latest read was based on. Only its thread uses it.</summary>
-    private (TlsSettings Settings, string[] Directory, string? Problem) _listed = (tls.Settings, [], null);
+    private (TlsSettings Settings, string[] Directory) _listed = (tls.Settings, []);
 
     /// <summary>Begins to watch now, or when CONFIG SET names the first file.</summary>
     public void Start()
@@ -33,7 +33,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     }
 
     /// <summary>Null while there are no certificates.</summary>
-    public TlsReport? Describe() => CertificateExpiry.Describe(tls, machine.Clock.UtcNow) is { Count: > 0 } certificates ? new TlsReport(certificates, tls.ReloadProblem) : null;
+    public TlsReport? Describe() => _expiry.Describe(machine.Clock.UtcNow) is { Count: > 0 } certificates ? new TlsReport(certificates, _watch?.Problem) : null;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -53,7 +53,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
             if (_isDisposed || tls.Certificates == default)
                 return;
             _watch?.Dispose();
-            _watch = tls.HasPipe ? null : watcher.Watch("the TLS certificates", ListFiles, contents => tls.ReloadProblem = Apply(contents), log);
+            _watch = tls.HasPipe ? null : watcher.Watch("the TLS certificates", ListFiles, Apply, log);
             if (_timer is null)
                 CheckExpiry();
         }
@@ -73,22 +73,12 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     private string[] ListFiles()
     {
         var settings = tls.Settings;
-        try
-        {
-            _listed = (settings, settings.CaDir.Length > 0 ? machine.Disk.ListFiles(settings.CaDir) : [], null);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            _listed = (settings, [], $"{settings.CaDir} cannot be read: {e.Message}");
-        }
-
+        _listed = (settings, settings.CaDir.Length > 0 ? machine.Disk.ListFiles(settings.CaDir) : []);
         return [.. settings.Files, .. _listed.Directory, .. passwords.SelectMany(file => file.Paths)];
     }
 
     private string? Apply(FileContents contents)
     {
-        if (_listed.Problem is not null)
-            return _listed.Problem;
         foreach (var file in passwords)
         {
             if (file.TryRead(contents, out var password) is { } problem)
@@ -111,8 +101,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 
     private void LogReload(bool trustedItself)
     {
-        var certificates = CertificateExpiry.Describe(tls, machine.Clock.UtcNow);
-        log.Info("Reloaded the TLS certificates: {0}", string.Join(", ", certificates.Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
+        log.Info("Reloaded the TLS certificates: {0}", string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
 
         // It is not refused: the authorities may be only for clients, and one that was removed must lose its trust.
         if (trustedItself && !tls.TrustsOwnCertificate())

@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Certificates;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 
@@ -51,11 +50,7 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     public TlsFacts GetCertificates()
     {
         var (server, client, authority) = tls.Certificates;
-        return new TlsFacts(Describe(server), Describe(client), Describe(authority))
-        {
-            ExpiresSoon = CertificateExpiry.Describe(tls, machine.Clock.UtcNow).Any(certificate => certificate.ExpiresSoon),
-            HasReloadFailed = tls.ReloadProblem is not null,
-        };
+        return new TlsFacts(Describe(server), Describe(client), Describe(authority));
     }
 
     /// <summary>The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>

@@ -31,7 +31,6 @@ public sealed class ClusterRotationTests
         File.Copy(next.Node.CertFile, files.CertFile, overwrite: true);
         await WriteUntilAllLogAsync(cluster, writer, "Cannot reload the TLS", times: 1);
         await AwaitMetricAsync(cluster, "akkakv_tls_reload_failed 1");
-        Assert.Contains("tls_reload_failed:1", (await RespConnection.OnceAsync(cluster.DataPorts[0], oldClient, "INFO")).Text);
         File.Copy(next.Node.KeyFile, files.KeyFile, overwrite: true);
         await WriteUntilAllLogAsync(cluster, writer, "Reloaded the TLS", times: 2);
         File.Copy(next.CaFile, files.CaFile, overwrite: true);

@@ -134,9 +134,8 @@ public sealed class CertificateReloadTests : IDisposable
     public void Warnings_begin_in_the_last_fifth_or_thirty_days_before_the_expiry(int days, int hoursLeft, int warnings)
     {
         var (certificate, key) = _authority.Issue("short", daysLeft: days, daysOld: 0);
-        var tls = new TlsContext(new TlsSettings { CertFile = certificate, KeyFile = key, AuthClients = TlsClientAuth.No });
-        var expiry = new CertificateExpiry(tls, _process);
-        var end = CertificateExpiry.Describe(tls, DateTimeOffset.UtcNow)[0].ExpiresAt;
+        var expiry = new CertificateExpiry(new TlsContext(new TlsSettings { CertFile = certificate, KeyFile = key, AuthClients = TlsClientAuth.No }), _process);
+        var end = expiry.Describe(DateTimeOffset.UtcNow)[0].ExpiresAt;
         expiry.Warn(end.AddHours(-hoursLeft - 1));
         Assert.Empty(_process.Lines);
 

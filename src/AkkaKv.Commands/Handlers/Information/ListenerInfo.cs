@@ -41,17 +41,6 @@ internal static class ListenerInfo
         Write("client", facts.Client);
         Write("ca", facts.Authority);
 
-        // Our own fields, for the sentinels. Without a problem the section is exactly Valkey's.
-        if (facts.ExpiresSoon)
-        {
-            text.Field("tls_expires_soon", 1);
-        }
-
-        if (facts.HasReloadFailed)
-        {
-            text.Field("tls_reload_failed", 1);
-        }
-
         void Write(string kind, CertificateFacts? certificate)
         {
             text.Field($"tls_{kind}_cert_serial", certificate?.Serial ?? "none");
