@@ -21,6 +21,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
     {
         string[] size = [$"nodes-per-shard={nodesPerShard}"];
         Start(new() { Layout = Layout.FoundShards, Zones = zones, Shards = shards, NodesPerShard = nodesPerShard, HasQuorum = hasQuorum, DataTuning = size, SentinelTuning = [.. size, "sentinel.replace-after=10s"] });
+        Await("slots in all shards", () => Ask(Node(1), "CLUSTER", "INFO").Contains($"cluster_size:{shards}\r", StringComparison.Ordinal));
         Assert.All(Keys, key => AwaitReply("OK", Router, "SET", key, "0"));
         World.Logged += (_, line) =>
         {

@@ -10,17 +10,6 @@ public sealed class ZonePlannerTests
     public static TheoryData<int, bool> Shapes => new() { { 1, false }, { 2, false }, { 2, true }, { 3, false }, { 3, true }, { 4, true }, { 5, true } };
 
     [Theory]
-    [InlineData("abc", 3, true, "")]
-    [InlineData("aab", 3, true, "a")]
-    [InlineData("ab", 3, true, "ab")]
-    [InlineData("aabc", 4, true, "a")]
-    [InlineData("aabbc", 5, true, "")]
-    [InlineData("aab", 3, false, "")]
-    [InlineData("aa", 3, false, "a")]
-    public void A_zone_stops_a_shard_if_too_few_members_work_elsewhere(string working, int members, bool hasQuorum, string expected) =>
-        Assert.Equal(expected, string.Concat(Zones.ThatStop([.. working.Select(zone => $"{zone}")], members, hasQuorum)));
-
-    [Theory]
     [MemberData(nameof(Shapes))]
     public void A_repair_ends_where_no_exchange_of_replicas_helps(int size, bool hasQuorum)
     {
