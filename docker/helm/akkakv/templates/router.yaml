@@ -18,7 +18,7 @@ spec:
       initContainers:
         - name: gate
           # After a restore, the data nodes need some seconds to load the clients' passwords.
-          command: [/chart/gate, wait, "5"]
+          command: [/chart/gate, wait, "6"]
           {{- include "akkakv.container" $router | nindent 10 }}
       containers:
         - {{ include "akkakv.server" $router | indent 10 | trim }}
