@@ -21,11 +21,8 @@ public sealed class SlotAgreement
     /// <summary>A ballot that has not won after so long has met a larger one, or too few sentinels.</summary>
     private const long BallotMaxMs = 500;
 
-    /// <summary>Who tries again waits up to so long, so that two do not go on overtaking each other.</summary>
-    private const long PauseMaxMs = 100;
-
     /// <summary>After so long every ballot is over that a sentinel may have taken part in before it was started.</summary>
-    private const long ForgottenMs = 2 * (BallotMaxMs + PauseMaxMs);
+    private const long ForgottenMs = 2 * (BallotMaxMs + BallotPauses.ShortMaxMs);
 
     /// <summary>How often the others are told the map, in case they have missed it.</summary>
     private const long RepeatMs = 5_000;
@@ -34,6 +31,7 @@ public sealed class SlotAgreement
     private readonly DeclaredVoters _voters;
     private readonly SlotMap? _first;
     private readonly long _startedAt;
+    private readonly BallotPauses _pauses;
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly HashSet<string> _newcomers = new(StringComparer.Ordinal);
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
@@ -51,8 +49,8 @@ public sealed class SlotAgreement
     private (Ballot In, SlotMap? Map) _latest;
     private bool _hasNone;
     private string? _missingWitnesses;
-    private ulong _random;
     private long _now;
+    private long _ballotEndsAt;
     private long _tryAt;
     private long _repeatAt = long.MaxValue;
 
@@ -70,9 +68,9 @@ public sealed class SlotAgreement
         _memory = memory;
         _first = shards.Count > 0 ? SlotMap.Even(shards) : null;
         _largestHeard = memory.Promised;
-        _random = seed;
+        _pauses = new BallotPauses(seed);
         _startedAt = _now = now;
-        _tryAt = voters.Includes(myId) ? now + Pause() : long.MaxValue;
+        _tryAt = voters.Includes(myId) ? now + _pauses.DrawShort() : long.MaxValue;
     }
 
     /// <summary>The cluster's map, as far as this sentinel has heard; null: it has not yet.</summary>
@@ -121,12 +119,12 @@ public sealed class SlotAgreement
         if (_missingWitnesses is not null && FindMissingWitnesses(NewestKnown()) is null)
         {
             _missingWitnesses = null;
-            _tryAt = Math.Min(_tryAt, _now + Pause());
+            _tryAt = Math.Min(_tryAt, _now + _pauses.DrawShort());
         }
         else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
         {
             // Usually the news is only late, and ends this before it begins.
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + Pause());
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         }
     }
 
@@ -137,6 +135,8 @@ public sealed class SlotAgreement
         _outbox = outbox;
 
         // Before the message: an answer that comes after the end of its ballot is no answer any more.
+        if (_now >= _ballotEndsAt)
+            (_ballot, _proposed) = (Ballot.None, null);
         if (_now >= _tryAt)
             Open();
         if (message is SlotMapChosen chosen)
@@ -198,7 +198,7 @@ public sealed class SlotAgreement
 
         // Should the other one not bring it to its end, somebody has to: leases name this version from now on.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + Pause());
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
     }
 
@@ -212,7 +212,7 @@ public sealed class SlotAgreement
         _accepted.Clear();
         _proposed = null;
         _latest = (Ballot.None, null);
-        _tryAt = _now + BallotMaxMs + Pause();
+        SetDeadlines();
         var opened = new SlotBallotOpened(_myId, _ballot);
         _outbox.Add(new TellOfSlots(null, opened));
         Join(opened);
@@ -231,9 +231,16 @@ public sealed class SlotAgreement
         _newcomers.Clear();
         _accepted.Clear();
         _proposed = wanted;
-        _tryAt = _now + BallotMaxMs + Pause();
+        SetDeadlines();
         Propose(_ballot, wanted);
         return true;
+    }
+
+    /// <summary>Only the pause after a ballot grows. <see cref="ForgottenMs"/> depends on the limit of the ballot itself.</summary>
+    private void SetDeadlines()
+    {
+        _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();
+        _tryAt = _ballotEndsAt + _pauses.DrawBackOff();
     }
 
     private void Propose(Ballot ballot, SlotMap map)
@@ -246,6 +253,7 @@ public sealed class SlotAgreement
 
     private void OnJoined(SlotBallotJoined joined)
     {
+        NoteIfLate(joined.Ballot);
         if (joined.Ballot != _ballot || _proposed is not null)
             return;
         _joined.Add(joined.SenderId);
@@ -293,6 +301,7 @@ public sealed class SlotAgreement
 
     private void OnAccepted(SlotMapAccepted accepted)
     {
+        NoteIfLate(accepted.Ballot);
         if (accepted.Ballot != _ballot || _proposed is not { } map)
             return;
         _accepted.Add(accepted.SenderId);
@@ -311,10 +320,17 @@ public sealed class SlotAgreement
     {
         if (refused.Promised > _largestHeard)
             _largestHeard = refused.Promised;
+        _pauses.NoteSetback(refused.Ballot);
         if (refused.Ballot != _ballot)
             return;
         _ballot = Ballot.None;
-        _tryAt = _now + Pause();
+        _tryAt = _now + _pauses.DrawShort() + _pauses.DrawBackOff();
+    }
+
+    private void NoteIfLate(Ballot answered)
+    {
+        if (answered != _ballot && answered > _chosenIn)
+            _pauses.NoteSetback(answered);
     }
 
     /// <summary>A majority of those who cannot have forgotten anything, or everybody.</summary>
@@ -326,6 +342,7 @@ public sealed class SlotAgreement
     {
         _ballot = Ballot.None;
         _proposed = null;
+        _pauses.Reset();
         _tryAt = _wanted is null ? long.MaxValue : _now;
     }
 
@@ -374,13 +391,5 @@ public sealed class SlotAgreement
             Take(answer);
         else
             _outbox.Add(new TellOfSlots(sentinelId, answer));
-    }
-
-    private long Pause()
-    {
-        _random += 0x9E3779B97F4A7C15;
-        var mixed = (_random ^ (_random >> 30)) * 0xBF58476D1CE4E5B9;
-        mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
-        return (long)((mixed ^ (mixed >> 31)) % PauseMaxMs) + 1;
     }
 }
