@@ -15,7 +15,7 @@ public sealed class StatusCommandTests
     [Fact]
     public async Task Every_kind_of_address_tells_healthy_degraded_and_down_apart()
     {
-        using var cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.masters.mymaster.down-after=5s"]);
+        using var cluster = await LocalCluster.StartAsync();
         var master = await cluster.MasterPortAsync();
         int[] replicas = [.. cluster.DataPorts.Where(port => port != master)];
         var (router, sentinelUrl) = (At(cluster.RouterPort), $"http://{At(cluster.SentinelPorts[0] + HttpOffset)}");
