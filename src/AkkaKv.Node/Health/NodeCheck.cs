@@ -23,9 +23,11 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
     {
         if (node.Seen.RefusesLogin)
             return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
+        if (shard.Counts(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
+            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a place", "Leave it running. akkakv cluster plan says when it gets one.");
         if (!node.IsMaster && !shard.Counts(node))
         {
-            return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Start it, or have the sentinels forget it.")
+            return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
                 Commands = [Finding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
             };
@@ -88,17 +90,26 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
     {
         var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? SeenNode.Count(Info, "expires") > 0 : policy != "noeviction";
-        if (!node.IsMaster || limit == 0 || canEvict || used < NearlyFull * limit)
+        if (limit == 0 || canEvict || used < NearlyFull * limit)
             return null;
+        if (!node.IsMaster)
+            return used >= Full * limit ? FindSmallReplica(limit) : null;
         var (kind, severity, headline) = used >= Full * limit
             ? ("memory_full", Severity.Down, "Memory is full and nothing can be evicted, so writes are refused")
             : ("memory_low", Severity.Warning, "Memory is nearly full and nothing can be evicted");
-        var raised = $"{(long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte)}mb";
+        var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
+        var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
         return new(kind, severity, headline, "Add a shard, or raise max-memory if the machines have room. The command raises it until the next start.")
         {
-            Commands = [.. shard.Nodes.Where(one => one.Answers).Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", raised))],
+            Commands = [.. smaller.Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
         };
     }
+
+    /// <summary>A replica ignores its limit until it is promoted. With the master's limit it has the master's problem, which is reported already.</summary>
+    private Finding? FindSmallReplica(double limit) =>
+        (shard.HasQuorum ? shard.Counts(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster && (ofMaster == 0 || ofMaster > limit)
+            ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master", "Give it as much memory as its master has.")
+            : null;
 
     private Finding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
         ? new("client_limit", Info.Number("connected_clients") >= limit ? Severity.Degraded : Severity.Warning, "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")

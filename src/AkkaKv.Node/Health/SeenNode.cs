@@ -19,7 +19,7 @@ internal sealed class SeenNode
     private static readonly FrozenSet<string> Fields = (
         "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status aof_last_write_status "
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status master_sync_in_progress master_repl_offset "
-        + "min_slaves_good_slaves write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon credential_reload_failed").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "min_slaves_good_slaves min_replicas_to_write write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon credential_reload_failed").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = ["slave", "quorum_", "tls_", "db"];
 
@@ -56,6 +56,9 @@ internal sealed class SeenNode
     public string MemberName => Quorum?.Name ?? Address;
 
     public bool IsLoading => Info["loading"] == "1";
+
+    /// <summary>How many replicas it needs to take writes as a master. Redis and earlier releases only show that they need some.</summary>
+    public long MinReplicas => Info.Integer("min_replicas_to_write") ?? (Info["min_slaves_good_slaves"].Length > 0 ? 1 : 0);
 
     public ProcessState State =>
         !Answers || CountsAsDown ? ProcessState.Down

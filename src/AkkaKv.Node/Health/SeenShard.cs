@@ -14,7 +14,10 @@ internal sealed class SeenShard
         Seen = seen;
         Master = nodes.Find(node => node.IsMaster) ?? new SeenNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. SeenNode.ReplicasIn(Master.Info)];
-        Members = nodes.Where(node => node.Quorum is not null).MaxBy(node => (node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
+
+        // A replica that has moved to another shard is listed here a little longer, and reports that shard's quorum.
+        Members = nodes.Where(node => node.Quorum is not null)
+            .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 
         // Sentinels do not list a member that has never run, or that has replica-announced off.
         var missing = IsWatched ? Members.Except(nodes.SelectMany(node => (string[])[node.MemberName, node.Address])) : [];
@@ -81,6 +84,15 @@ internal sealed class SeenShard
         var left = Nodes.Where(node => node.State == ProcessState.Ok && Counts(node) && !isLost(node));
         return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Seen.IsPromotable);
     }
+
+    /// <summary>Whether <c>min-replicas-to-write</c> is still met without some nodes, whoever is the master then.</summary>
+    public bool KeepsMinReplicas(Func<SeenNode, bool> isLost)
+    {
+        var left = Nodes.Where(node => node.State == ProcessState.Ok && !isLost(node)).ToList();
+        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? Counts(node) : node.Seen.IsPromotable).All(master => master.MinReplicas < left.Count);
+    }
+
+    public bool KeepsMinReplicasWithoutAnyOne() => Nodes.All(lost => KeepsMinReplicas(node => node == lost));
 
     public ShardStatus Describe(HealthLevel health, ZoneCheck zones)
     {

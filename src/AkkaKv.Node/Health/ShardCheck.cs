@@ -35,7 +35,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
             };
         }
 
-        return Master.Info["min_slaves_good_slaves"] == "0"
+        return Master.Info.Integer("min_slaves_good_slaves") < Master.MinReplicas
             ? new("too_few_replicas", Severity.Down, "The master refuses writes because of min-replicas-to-write", "Start its replicas.")
             : null;
     }
@@ -78,6 +78,8 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
             return null;
         if (!shard.Survives(node => node.IsMaster))
             return shard.HasQuorum ? DescribeThinQuorum() : DescribeMissingReplica();
+        if (!shard.KeepsMinReplicasWithoutAnyOne())
+            return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write", "Run more replicas, or lower it on all nodes of the shard.");
         if (shard.Present <= shard.Majority)
             return new("no_failover", Severity.Degraded, "The master hears only a bare majority of its data nodes", "Check the network between them.");
 
@@ -92,7 +94,9 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
 
     private Finding DescribeThinQuorum() => new(
         "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
-        shard.Members.Count > shard.Majority ? "Stop no other node there until all are back." : "Add nodes to replication.quorum.nodes until there are three.");
+        shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
+        : cluster.Newest is { NodesPerShard: > 2 } ? "Stop no node there. If akkakv cluster plan shows a repair of the zones, wait for it; otherwise start another data node."
+        : "Add nodes to replication.quorum.nodes until there are three.");
 
     private Finding DescribeMissingReplica() => new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
     {

@@ -20,7 +20,7 @@ internal sealed class ZoneCheck
             .. from shard in cluster.Shards
                where shard is { IsWatched: true, IsDetailed: true, IsInUse: true }
                from zone in shard.Nodes.Where(node => node.Answers).Select(Of).Union(cluster.VotersOf(shard).Where(voter => voter.IsUp).Select(Of))
-               let byData = !shard.Survives(node => Of(node) == zone)
+               let byData = !shard.Survives(node => Of(node) == zone) || !shard.KeepsMinReplicas(node => Of(node) == zone)
                let bySentinels = LacksSentinels(shard, zone)
                where byData || bySentinels
                select (shard, zone, byData, bySentinels),
@@ -49,16 +49,20 @@ internal sealed class ZoneCheck
         // Where the loss of a single process would stop the shard, that is reported already.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
-            if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster))
+            if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
             {
-                var advice = _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement." : "Spread each shard's nodes over three zones.";
-                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard", advice) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
+                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard", Advise(shard, zone)) { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
             }
 
             if (bySentinels && _cluster.CountSpareVotes(shard) > 0)
                 yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone", "Spread them over three zones, and name these in akkakv.zone.") { Shard = shard.Name, Subject = zone };
         }
     }
+
+    private string Advise(SeenShard shard, string zone) =>
+        shard.Survives(node => Of(node) == zone) ? "Too few replicas would be left for min-replicas-to-write. Lower it, or add replicas in other zones."
+        : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan shows their next step."
+        : "Spread each shard's nodes over three zones.";
 
     /// <summary>A failover needs the sentinels' quorum. A master that stays needs only their majority, and only for a lease.</summary>
     private bool LacksSentinels(SeenShard shard, string zone)

@@ -163,7 +163,9 @@ internal sealed class InstanceLink
             _monitor.Outbox.Add(new WriteLog(
                 EventLevel.Warning,
                 $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and gets no orders. "
-                + "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; its data may then be replaced by this cluster's"));
+                + (clusterId == ClusterIds.Pending
+                    ? "It is new, has lost its files or is changing its shard. If this lasts, check its cluster.seeds and cluster.secret"
+                    : "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; its data may then be replaced by this cluster's")));
         }
 
         _isForeign = isForeign;

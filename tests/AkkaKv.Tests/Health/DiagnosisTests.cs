@@ -29,6 +29,14 @@ public sealed class DiagnosisTests
         ["a majority has lost writes"] = ("Down data_loss", LoseWrites),
         ["one of that majority still loads"] = ("Down no_majority", c => LoseWrites(c).Standing(1, "whole=0,loading=1")),
         ["a new shard has no writes to lose"] = ("Down no_majority", c => LoseWrites(c).Shard(shard => shard with { HasPast = false })),
+        ["a member is back without its files"] = ("Degraded node_empty no_failover", c => c.Kill(1).Views(view => view with { Spares = [new("", "", "n1:6379", "z1")] })),
+        ["a former replica reports another shard's quorum"] = ("Healthy", c => AddReplica(c, "quorum_standing:epoch=9,whole=1,name=n3:6379,members=n3:6379 n4:6379 n5:6379")),
+        ["the master needs one replica"] = ("Healthy", c => c.Info(0, "min_slaves_good_slaves:2|min_replicas_to_write:1")),
+        ["the master needs both replicas"] = ("Degraded too_few_replicas", c => c.Info(0, "min_slaves_good_slaves:2|min_replicas_to_write:2")),
+        ["a successor would need two replicas"] = ("Degraded too_few_replicas", c => c.Info(1, "min_slaves_good_slaves:0|min_replicas_to_write:2")),
+        ["the master needs a zone's replicas"] = ("Degraded zone_risk", c => AddReplica(c, "availability_zone:z1").Info(0, "min_slaves_good_slaves:3|min_replicas_to_write:2")),
+        ["the master has one of two needed replicas"] = ("Down too_few_replicas node_down", c => c.Kill(1).Info(0, "min_slaves_good_slaves:1|min_replicas_to_write:2")),
+        ["an earlier release lacks replicas"] = ("Down too_few_replicas", c => c.Info(0, "min_slaves_good_slaves:0")),
         ["the lease is lost"] = ("Down no_lease", c => c.Info(0, "write_lease:lost")),
         ["a sentinel is dead"] = ("Degraded no_spare_sentinel sentinel_down", c => c.KillSentinels(0)),
         ["two sentinels are dead"] = ("Down no_sentinel_majority no_lease sentinel_down", c => c.KillSentinels(0, 1).Info(0, "write_lease:lost")),
@@ -51,6 +59,8 @@ public sealed class DiagnosisTests
         ["a drained shard is stopped"] =
             ("Degraded node_down empty_shard", c => c.Views(view => view with { Masters = [.. view.Masters, view.Masters[0] with { Name = "x", Slots = "", Nodes = [new("x:1", true, "down", 0) { Info = "" }] }] })),
         ["memory is full"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000")),
+        ["a replica is as full as its master"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000").Info(1, "maxmemory:1000")),
+        ["a replica is too small to take over"] = ("Degraded memory_full", c => c.Info(1, "maxmemory:900")),
         ["memory is nearly full"] = ("Healthy memory_low", c => c.Info(0, "maxmemory:1100")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),
@@ -110,11 +120,28 @@ public sealed class DiagnosisTests
         Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun", LoseWrites(new ClusterSketch().KillSentinels(0)).Diagnose().Problems[0].Command);
 
     [Fact]
+    public void The_command_for_full_memory_lowers_no_limit() =>
+        Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb", new ClusterSketch().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
+
+    [Theory]
+    [InlineData(0, "replication.quorum.nodes")]
+    [InlineData(3, "akkakv cluster plan")]
+    public void The_advice_for_a_quorum_of_two_depends_on_who_chooses_its_nodes(int nodesPerShard, string advice)
+    {
+        var cluster = new ClusterSketch().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379").Views(view => view with { NodesPerShard = nodesPerShard });
+
+        Assert.Contains(advice, Assert.Single(cluster.Diagnose().Problems).Advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Names_in_commands_are_quoted() => Assert.Equal(@"redis-cli -h a -p 1 'it'\''s $x'", Finding.RedisCli("a:1", "it's $x"));
 
     private static string VerdictOf(ClusterStatus status) => string.Join(' ', [status.Health.ToString(), .. status.Problems.Select(problem => problem.Kind)]);
 
     private static SentinelOutlook Downgrade(SentinelOutlook view) => OutlookJson.TryRead(SentinelViewWriter.Write(view))!;
+
+    private static ClusterSketch AddReplica(ClusterSketch cluster, string info) =>
+        cluster.Shard(shard => shard with { Nodes = [.. shard.Nodes, new("n3:6379", false, "ok", 0) { Info = info, IsConnected = true }] });
 
     private static ClusterSketch LoseWrites(ClusterSketch cluster) => cluster.Info(0, "quorum_serving:0|quorum_nodes_present:1/3").Standing(1, "whole=0").Standing(2, "whole=0");
 
