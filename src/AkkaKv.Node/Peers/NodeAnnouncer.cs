@@ -101,8 +101,8 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know the shard of its data node, too.
-        if (self.Knows is not null && local.Keyspace is not null)
+        // A sentinel in this process must know the shard of its data node, too. Its answer repeats the slot map, which it may have told before this node's actor existed.
+        if (self.Knows is not null && (local.Keyspace ?? local.Router) is not null)
             local.Sentinel?.Post(announcement);
     }
 

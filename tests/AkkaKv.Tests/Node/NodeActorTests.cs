@@ -3,6 +3,7 @@ using AkkaKv.Actors.Node;
 using AkkaKv.Node;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.DataNode;
+using AkkaKv.Slots;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
@@ -37,6 +38,17 @@ public sealed class NodeActorTests : IAsyncLifetime
     [Fact]
     public async Task A_sentinel_hears_who_the_other_node_is() =>
         Assert.Equal(6379, (await _sentinel.FishForMessageAsync<NodeAnnouncement>(m => m.Roles.Contains("data"), Deadline)).Port);
+
+    [Fact]
+    public async Task A_router_without_a_slot_map_asks_the_sentinel_in_its_own_process()
+    {
+        using var process = new NodeSystem(settings: "akka.cluster.roles = [sentinel, gateway]");
+        var self = new NodeAnnouncement(["sentinel", "gateway"], "10.0.0.3", 26379, new string('c', 40), "") { Knows = 0 };
+
+        process.Sys.ActorOf(NodeActor.Props(Machine.Real, self, ActorRefs.Nobody, process.TestActor, process.CreateTestProbe().Ref), "node");
+
+        Assert.Equal(ClusterView.Unknown.Digest, (await process.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline)).Knows);
+    }
 
     [Fact]
     public async Task A_change_of_a_data_nodes_state_reaches_the_sentinel_without_being_asked_for()
