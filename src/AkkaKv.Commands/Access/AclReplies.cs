@@ -78,6 +78,9 @@ internal static class AclReplies
         }
 
         AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
+
+        // A deleted user that is made anew begins with the passwords of its file, or any rule would look like a change of them.
+        access.Files.Impose(user);
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)
         {

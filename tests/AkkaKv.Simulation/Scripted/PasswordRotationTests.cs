@@ -63,6 +63,20 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
     }
 
     [Fact]
+    public void A_deleted_user_that_is_made_anew_has_the_password_of_its_file()
+    {
+        ConfigureFile();
+        StartWithOldPassword(OneNode);
+        foreach (var host in Servers)
+        {
+            Assert.Equal("1", Ask(host, "ACL", "DELUSER", "app"));
+            Assert.Contains("password file", Ask(host, "ACL", "SETUSER", "app", "on", "nopass"));
+            Order(host, "ACL SETUSER app on +@all");
+            Assert.Equal([Old], Accepted(host, "app"));
+        }
+    }
+
+    [Fact]
     public void Commands_cannot_change_a_password_that_comes_from_a_file()
     {
         ConfigureFile();
