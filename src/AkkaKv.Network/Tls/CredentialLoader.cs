@@ -68,7 +68,9 @@ internal sealed class CredentialLoader(TlsSettings settings, TlsFiles files)
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or IOException or UnauthorizedAccessException)
         {
-            throw new TlsFailure(keySetting, $"the key {keyFile} cannot be used with the certificate {certFile}: {e.Message}", e);
+            // .NET reports a wrong password as a malformed file.
+            var hint = isEncrypted && e is CryptographicException ? " (it is encrypted: check its password)" : "";
+            throw new TlsFailure(keySetting, $"the key {keyFile} cannot be used with the certificate {certFile}{hint}: {e.Message}", e);
         }
     }
 

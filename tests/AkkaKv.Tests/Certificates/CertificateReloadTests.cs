@@ -82,6 +82,7 @@ public sealed class CertificateReloadTests : IDisposable
         _process.Write("password", "second-password\n");
         _process.Poll();
         Assert.DoesNotContain("-password", Assert.Single(_process.Lines));
+        Assert.Contains("check its password", _process.Report.ReloadProblem);
 
         _process.Write("password.previous", "first-password");
         _process.Poll();
