@@ -3,6 +3,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Tests;
 
+[Trait("Suite", "Seeds")]
 public sealed class ToolWorldTests
 {
     [Theory]
