@@ -28,6 +28,16 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>Whether the default user has the password of <c>requirepass</c>, or is turned off.</summary>
     public bool IsRequirePassInForce => engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
 
+    /// <summary>Whether this node would refuse its own <c>masterauth</c>. A shard's nodes are normally configured alike, so its replicas could not follow a new master.</summary>
+    internal bool RefusesOwnLogin
+    {
+        get
+        {
+            string user = engine.Settings.Get(Setting.MasterUser) is { Length: > 0 } named ? AclFile.AsBytes(named) : AccessControl.DefaultName;
+            return engine.Settings.Get(Setting.TlsAuthClientsUser) == "off" && engine.Access.Authenticate(user, Encoding.UTF8.GetBytes(engine.Settings.Get(Setting.MasterPassword))) is null;
+        }
+    }
+
     /// <summary>Takes note of what the configuration itself says, without what CONFIG REWRITE has kept.</summary>
     /// <param name="passwordMark">Stands for <c>requirepass</c>; empty: there is none.</param>
     /// <param name="masterPasswordMark">The same for <c>masterauth</c>.</param>

@@ -15,7 +15,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
     private InfoLines Info => node.Info;
 
     public IEnumerable<Finding> Run() =>
-        from finding in new[] { node.Answers ? FindBadReplication() : DescribeSilence(), FindDiskError(), FindFullMemory(), FindClientLimit(), FindStrayKeys() }
+        from finding in new[] { node.Answers ? FindBadReplication() : DescribeSilence(), FindLoginMismatch(), FindDiskError(), FindFullMemory(), FindClientLimit(), FindStrayKeys() }
             .OfType<Finding>().Concat(CredentialCheck.Run(Info))
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
 
@@ -65,6 +65,11 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
             ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, makes it load everything anew.")
             : null;
     }
+
+    /// <summary>Open links survive a changed password, so nothing else shows this before the next failover.</summary>
+    private Finding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
+        ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a failover", "Give all nodes the same users and replication.master-password.")
+        : null;
 
     private Finding? FindDiskError()
     {

@@ -6,6 +6,16 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>A password that was set by a command holds until the configured one changes.</summary>
 public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordTest(output)
 {
+    [Fact]
+    public void A_masterauth_that_was_left_behind_shows_before_the_next_failover()
+    {
+        Configure(Old);
+        StartWithOldPassword(new() { Sentinels = 1 });
+        Assert.DoesNotContain("masterauth_mismatch", Ask(Node(2), "INFO", "replication"));
+        Order(Node(2), $"CONFIG SET masterauth {Leaked}");
+        Assert.Equal("1", Info(Node(2), "replication", "masterauth_mismatch"));
+    }
+
     [Theory]
     [InlineData("CONFIG REWRITE")]
     [InlineData("ACL SAVE", $"gateway.acl-file={AclFile}")]

@@ -35,6 +35,11 @@ internal static class ReplicationInfo
                     $"ip={replica.Host},port={replica.Port},state={replica.State},offset={replica.Offset},lag={replica.LagSeconds}"));
         }
 
+        if ((facts.Master is not null || facts.Replicas.Count > 0) && context.Engine.Definitions.Passwords.RefusesOwnLogin)
+        {
+            text.Flag("masterauth_mismatch", true);
+        }
+
         if (facts.Observers > 0)
         {
             text.Field("connected_observers", facts.Observers);
