@@ -42,8 +42,8 @@ data:
   replicas:
   # 3 or 5. Fixed at the installation.
   nodesPerShard: 3
-  # A share of the memory limit, or a size. The rest is for the runtime and the buffers of slot moves.
-  maxMemory: 60%
+  # A share of the memory limit, or a size. The rest is for the runtime, snapshots and buffers; read "Memory" in the manual before you raise it.
+  maxMemory: 40%
   evictionPolicy: noeviction
   # With "always", a shard comes back by itself after a loss of power at most of its nodes.
   appendfsync: everysec
@@ -58,7 +58,7 @@ data:
     storageClass: ""
   resources:
     requests: {cpu: 100m, memory: 1Gi}
-    limits: {memory: 1Gi}
+    limits: {memory: 2Gi}
   config: ""
   # Overrides of the top-level "pod".
   pod: {}

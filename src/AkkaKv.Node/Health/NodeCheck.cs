@@ -24,7 +24,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
         if (node.Seen.RefusesLogin)
             return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
         if (shard.Counts(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
-            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a place", "Leave it running. akkakv cluster plan says when it gets one.");
+            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a place", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
         if (!node.IsMaster && !shard.Counts(node))
         {
             return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
@@ -104,7 +104,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
             : ("memory_low", Severity.Warning, "Memory is nearly full and nothing can be evicted");
         var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
         var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
-        return new(kind, severity, headline, "Add a shard, or raise max-memory if the machines have room. The command raises it until the next start.")
+        return new(kind, severity, headline, "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
         {
             Commands = [.. smaller.Select(one => Finding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
         };

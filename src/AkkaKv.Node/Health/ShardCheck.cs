@@ -95,7 +95,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
     private Finding DescribeThinQuorum() => new(
         "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
         shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
-        : cluster.Newest is { NodesPerShard: > 2 } ? "Stop no node there. If akkakv cluster plan shows a repair of the zones, wait for it; otherwise start another data node."
+        : cluster.Newest is { NodesPerShard: > 2 } ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
         : "Add nodes to replication.quorum.nodes until there are three.");
 
     private Finding DescribeMissingReplica() => new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")

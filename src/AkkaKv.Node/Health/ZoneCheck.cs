@@ -61,7 +61,7 @@ internal sealed class ZoneCheck
 
     private string Advise(SeenShard shard, string zone) =>
         shard.Survives(node => Of(node) == zone) ? "Too few replicas would be left for min-replicas-to-write. Lower it, or add replicas in other zones."
-        : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan shows their next step."
+        : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
     /// <summary>A failover needs the sentinels' quorum. A master that stays needs only their majority, and only for a lease.</summary>
