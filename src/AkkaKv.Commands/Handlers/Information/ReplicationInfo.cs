@@ -22,7 +22,12 @@ internal static class ReplicationInfo
         if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0)
         {
             text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
-            text.Field("min_replicas_to_write", settings.MinReplicasToWrite);
+
+            // Redis lacks this field, and the one above implies at least 1.
+            if (settings.MinReplicasToWrite > 1)
+            {
+                text.Field("min_replicas_to_write", settings.MinReplicasToWrite);
+            }
         }
 
         for (int i = 0; i < facts.Replicas.Count; i++)
