@@ -52,7 +52,8 @@ internal static class SelectorDescription
         reached.SetAll(!additive);
         AllowedCommands left = wanted.Clone();
         HashSet<AclCategories> used = [];
-        while (TryFindBest(selector.Table, left, additive, used, out (AclCategories Category, string Name) best))
+        bool hasExceptions = selector.Table.RowsAndSubcommands.Any(row => wanted.Contains(row) == additive);
+        while (hasExceptions && TryFindBest(selector.Table, left, additive, used, out (AclCategories Category, string Name) best))
         {
             used.Add(best.Category);
             rules.Append(' ').Append(sign).Append('@').Append(best.Name);
