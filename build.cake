@@ -112,6 +112,10 @@ Task("Publish")
     DotNetPublish("src/AkkaKv.Server", new DotNetPublishSettings { Configuration = configuration, OutputDirectory = artifacts + Directory("akkakv") });
 });
 
+Task("Packages")
+    .Description("Uses the library and the tool from their packages, and the library from a clone inside another repository.")
+    .Does(() => RunScript("tests/try-packages"));
+
 Task("Docker")
     .Description("Builds the images, and tries every compose file: a failover, two shards, scaling, and the image in the place of Redis.")
     .Does(() => RunScript("docker/try-topology"));
