@@ -45,6 +45,10 @@ internal static partial class NodeLog
     [LoggerMessage(5, LogLevel.Information, "{Path} was changed in the configuration since CONFIG REWRITE kept it: the configuration holds")]
     public static partial void RewriteOverruled(ILogger log, string path);
 
+    /// <summary>The overruled values are still in the file.</summary>
+    [LoggerMessage(14, LogLevel.Warning, "Cannot remove outdated settings from {File}: {Reason}. Send CONFIG REWRITE when the disk works again")]
+    public static partial void RewriteNotDropped(ILogger log, string file, string reason);
+
     /// <summary>Several servers were started from one directory.</summary>
     [LoggerMessage(12, LogLevel.Warning, "Another server has its files in {Directory}, too. Of two that save {FileName} there the last one wins: give each a dir or a dbfilename of its own")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);

@@ -89,6 +89,7 @@ internal sealed class NodeProcess : INodeListener
         if (Reassignment.TakeFirstShard(_machine.Disk, settings))
             return false;
 
+        RewrittenLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
         StrayData.Look(_machine.Disk, settings, life.Log);
         life.Node = new RunningNode(settings, _machine, _shell.CreateActorSystems(configuration, life.Loggers), this);
         life.OperationsPort = _shell.OpenOperationsPort(settings, life.Node);

@@ -1,5 +1,6 @@
 using AkkaKv.Platform;
 using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration;
 
@@ -43,6 +44,22 @@ internal static class RewrittenLayer
             problems.Add($"{file.FilePath}: {e.Message}");
         }
         return (standing, overruled);
+    }
+
+    /// <summary>Removes overruled settings from the file, or they would come back when the configuration is changed back. The caller holds the directory's lock.</summary>
+    public static void Drop(IDisk disk, string directory, IReadOnlyList<string> overruled, ILogger log)
+    {
+        if (overruled.Count == 0)
+            return;
+        var file = new RewrittenSettings(disk, directory);
+        try
+        {
+            file.Write([.. file.Read().Where(setting => !overruled.Contains(setting.Path))]);
+        }
+        catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
+        {
+            NodeLog.RewriteNotDropped(log, file.FilePath, e.Message);
+        }
     }
 
     private static bool ComesFromFile(string path, SettingsLayer effective) =>

@@ -24,7 +24,7 @@ internal sealed class ZoneSpread(ClusterWorld world)
         foreach (var (node, zone) in nodes.Zip(nodes.Select(node => node.Zone).OrderBy(_ => world.Random.Next()).ToList()))
         {
             node.Zone = zone;
-            world.Cli.Order(node, ["CONFIG", "SET", "availability-zone", zone]);
+            world.Cli.Order(node, ["CONFIG", "SET", "availability-zone", zone], _ => world.Cli.Order(node, ["CONFIG", "REWRITE"]));
         }
 
         if (world.Random.Chance(0.4) && world.Hosts.FirstOrDefault(host => host is { HasData: true, IsWanted: false, Process: null }) is { } spare)
