@@ -21,6 +21,9 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
 /// <summary>Runs one <see cref="RouterLoop"/> on the machine. Its sockets prefer one thread, and a lock covers timers, TLS and the other threads that call in.</summary>
 internal sealed class LoopHost : IRouterHost
 {
+    /// <summary>A machine that loses power closes no connection. If its node comes back as the master, only a probe ends those on which the router just waits.</summary>
+    private const int KeepaliveSeconds = 10;
+
     private readonly Lock _gate = new();
     private readonly Queue<Action> _deferred = new();
     private readonly RouterContext _context;
@@ -115,6 +118,7 @@ internal sealed class LoopHost : IRouterHost
             }
 
             result.Socket.PreferredThread = _thread;
+            result.Socket.SetKeepalive(KeepaliveSeconds);
             var socket = new RouterSocket(result.Socket, _context.Traffic, this, endpoint);
             Run(() => endpoint.OnConnected(socket));
             socket.StartReceiving();

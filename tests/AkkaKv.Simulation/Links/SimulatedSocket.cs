@@ -27,10 +27,7 @@ internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) :
 
     internal override IWorkers Workers => workers;
 
-    public override void SetKeepalive(int seconds)
-    {
-        // No world lasts until the first probe.
-    }
+    public override void SetKeepalive(int seconds) => end.SetKeepalive(seconds * 1_000_000L);
 
     public override void Refuse(ReadOnlySpan<byte> reply)
     {

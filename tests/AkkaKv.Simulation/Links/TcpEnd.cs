@@ -12,7 +12,9 @@ internal sealed class TcpEnd
     private int _sentBytes;
     private long _lastArrivalUs;
     private long _stalledUntilUs;
+    private long _keepaliveUs;
     private bool _isTransmitting;
+    private bool _hasVanished;
 
     private TcpEnd(Fabric fabric, string host, int port, int servicePort) => (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
 
@@ -99,13 +101,22 @@ internal sealed class TcpEnd
             Enqueue([]);
     }
 
-    /// <summary>The machine has lost power. The peer finds out only if it sends something after the machine is back.</summary>
+    /// <summary>Only probes for a peer that has vanished are simulated.</summary>
+    public void SetKeepalive(long periodUs)
+    {
+        _keepaliveUs = periodUs;
+        PlanProbe();
+    }
+
+    /// <summary>The machine has lost power. The peer finds out only by keepalive, or if it sends something after the machine is back.</summary>
     public void Vanish()
     {
         _sent.Clear();
         _sentBytes = 0;
         if (!IsClosed)
             Release();
+        _hasVanished = true;
+        Peer.PlanProbe();
     }
 
     /// <summary>A reset arrives. What has arrived before can still be read.</summary>
@@ -121,6 +132,13 @@ internal sealed class TcpEnd
 
     /// <summary>Nothing that this end sends arrives for a while.</summary>
     public void Stall(long durationUs) => _stalledUntilUs = _fabric.Queue.NowUs + durationUs;
+
+    /// <summary>A machine that is back answers the first probe with a reset. Otherwise the kernel gives up after another period.</summary>
+    private void PlanProbe()
+    {
+        if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
+            _fabric.Queue.After(_keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == Passage.Open ? 0 : _keepaliveUs, Reset));
+    }
 
     private void Release()
     {

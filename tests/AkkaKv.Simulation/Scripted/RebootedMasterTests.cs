@@ -1,0 +1,41 @@
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A master's machine loses power, and the node comes back as the master. Nothing tells the router that its connections are dead.</summary>
+public sealed class RebootedMasterTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_subscriber_gets_messages_again()
+    {
+        Start(new() { NodesPerShard = 1, Sentinels = 1, HasQuorum = false });
+        var (subscriber, messages) = (Connect(Router), new List<string>());
+        subscriber.Pushed += message => messages.Add(message[2].Text);
+        Ask(subscriber, "SUBSCRIBE", "news");
+        AwaitReply("1", Node(1), "PUBLISH", "news", "before");
+
+        Node(1).CutPower();
+
+        Await("the subscription", () => Ask(Node(1), "PUBLISH", "news", "after") == "1");
+        World.Run(100);
+        Assert.Equal(["before", "after"], messages);
+    }
+
+    [Fact]
+    public void A_router_whose_greeting_was_never_answered_connects_again()
+    {
+        Start(new() { NodesPerShard = 1, Sentinels = 1, HasQuorum = false });
+        Kill(Node(1));
+        World.Run(1_000);
+        Pause(Router);
+        Restart(Node(1));
+        AwaitReply("PONG", Node(1), "PING");
+        Pause(Node(1));
+        Resume(Router);
+        World.Run(1_000);
+
+        Node(1).CutPower();
+
+        AwaitReply("OK", Router, "SET", "key", "value");
+    }
+}
