@@ -32,6 +32,14 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     /// <summary>The words behind a name, separated by commas.</summary>
     public string[] List(string name, string[] standard) => Text(name, "") is { Length: > 0 } text ? text.Split(',') : standard;
 
+    /// <summary>Some of the given words behind a name, separated by commas; by default all.</summary>
+    /// <exception cref="FormatException">Another word is among them.</exception>
+    public string[] Choices(string name, string[] all)
+    {
+        var chosen = List(name, all);
+        return chosen.Except(all).FirstOrDefault() is { } unknown ? throw Wrong($"{name}: '{unknown}' is not one of {string.Join(", ", all)}.") : chosen;
+    }
+
     /// <summary>The numbers behind a name, separated by commas.</summary>
     /// <exception cref="FormatException">One is no number from 1 to <paramref name="max"/>.</exception>
     public int[] Numbers(string name, int[] standard, int max = 100_000_000) =>

@@ -5,6 +5,7 @@ using AkkaKv.Benchmarks.Failover;
 using AkkaKv.Benchmarks.Latency;
 using AkkaKv.Benchmarks.Persistence;
 using AkkaKv.Benchmarks.Quorum;
+using AkkaKv.Benchmarks.Rates;
 using AkkaKv.Benchmarks.Replication;
 using AkkaKv.Benchmarks.Router;
 using AkkaKv.Benchmarks.SideBySide;
@@ -16,6 +17,7 @@ const string usage =
     --quick            time and allocated bytes of each operation in seconds; fails if one allocates that must not
     growth [KEYS]      the slowest single change while ten million keys are added and removed; fails if one took longer than a millisecond
     attach [KEYS]      the largest gap between answers of a master while a replica attaches to its million keys
+    floor PORT         a server that only answers OK, until it is killed; the redis mode starts it
     {SideBySideOptions.Usage}
     {LatencyOptions.Usage}
     {MemoryOptions.Usage}
@@ -44,6 +46,7 @@ try
         ["attach"] => AttachProbe.Execute(1_000_000),
         ["attach", var keys] => AttachProbe.Execute(int.Parse(keys)),
         ["redis", .. var rest] => RateComparison.Execute(SideBySideOptions.Parse(rest)),
+        ["floor", var port] => FloorServer.Execute(int.Parse(port)),
         ["latency", .. var rest] => LatencyComparison.Execute(LatencyOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
         ["start", .. var rest] => StartComparison.Execute(StartOptions.Parse(rest)),

@@ -12,12 +12,11 @@ internal static partial class ThreadTime
     private const int ThreadCpuTime = 3;
 
     /// <summary>Nanoseconds used so far.</summary>
-    public static long Nanoseconds()
-    {
-        if (OperatingSystem.IsLinux() && GetTime(ThreadCpuTime, out var time) == 0)
-            return (time.Seconds * 1_000_000_000) + time.Nanoseconds;
-        return (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
-    }
+    public static long Nanoseconds() => ReadClock(ThreadCpuTime) ?? (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
+
+    /// <summary>One of Linux's clocks in nanoseconds, or null if it cannot be read.</summary>
+    public static long? ReadClock(int clock) =>
+        OperatingSystem.IsLinux() && GetTime(clock, out var time) == 0 ? (time.Seconds * 1_000_000_000L) + time.Nanoseconds : null;
 
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     private static partial int GetTime(int clock, out TimeSpec time);

@@ -61,7 +61,7 @@ internal static class SourceCosts
             double Load()
             {
                 var before = master.ProcessorTime;
-                RedisBenchmark.Rate(master.Port, BenchmarkTest.Find("SET")!, pipeline, requests);
+                RedisBenchmark.Rate(master.Port, BenchmarkTest.Of("SET"), pipeline, requests);
                 return (master.ProcessorTime - before).TotalSeconds;
             }
         }

@@ -39,7 +39,7 @@ internal static class LatencyComparison
     private static int HalfOfMaximum()
     {
         using var redis = ServerProcess.StartRedis();
-        var rates = Enumerable.Range(0, 3).Select(_ => RedisBenchmark.Run(redis, BenchmarkTest.Find("GET")!, 1, 100_000).RequestsPerSecond).Order();
+        var rates = Enumerable.Range(0, 3).Select(_ => RedisBenchmark.RateOnFreshKeys(redis, BenchmarkTest.Of("GET"), 1, 100_000)).Order();
         return (int)(rates.ElementAt(1) / 2);
     }
 

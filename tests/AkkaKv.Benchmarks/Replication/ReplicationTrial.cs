@@ -68,7 +68,7 @@ internal sealed class ReplicationTrial : IDisposable
     {
         Attach(StartReplica());
         AwaitAll();
-        _table.Add("SET -P 16 with two replicas, thousand/s", _master, RedisBenchmark.Run(_master, BenchmarkTest.Find("SET")!, 16, SetsOfLoad).RequestsPerSecond / 1000);
+        _table.Add("SET -P 16 with two replicas, thousand/s", _master, RedisBenchmark.RateOnFreshKeys(_master, BenchmarkTest.Of("SET"), 16, SetsOfLoad) / 1000);
         _table.Add("until both have everything after that, ms", _master, AwaitAll());
     }
 

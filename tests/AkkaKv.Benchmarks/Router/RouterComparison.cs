@@ -24,13 +24,13 @@ internal static class RouterComparison
 
         Console.WriteLine(
             $"redis-benchmark with 50 clients, one master. Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; "
-            + $"in brackets {PairedRates.Bounds(options.Rounds)}. Times are processor time for a request.");
+            + $"in brackets {Estimate.Bounds(options.Rounds)}. Times are processor time for a request.");
         Console.WriteLine();
         Console.WriteLine("| | master, direct, µs | master, routed, µs | router, µs | router / master, direct | direct, thousand/s | routed, thousand/s | routed / direct |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|");
         foreach (var (name, pipeline) in Rows)
         {
-            var test = BenchmarkTest.Find(name)!;
+            var test = BenchmarkTest.Of(name);
             var rounds = PairedRates.InTurn(options.Rounds, WarmedUp(topology.MasterPort(0)), WarmedUp(topology.RouterPort));
             var times = PairedRates.Of([.. rounds.Select(round => (round.First.MasterMicroseconds, round.Second.RouterMicroseconds))]);
             var rates = PairedRates.Of([.. rounds.Select(round => (round.First.Rate, round.Second.Rate))]);

@@ -14,7 +14,7 @@ internal sealed class ComparisonTable
         var row = _rows.Find(row => row.What == what);
         if (row is null)
             _rows.Add(row = new Row(what, [], []));
-        (server.IsRedis ? row.Theirs : row.Ours).Add(value);
+        (server.IsOurs ? row.Ours : row.Theirs).Add(value);
     }
 
     /// <summary>Prints the table as Markdown.</summary>

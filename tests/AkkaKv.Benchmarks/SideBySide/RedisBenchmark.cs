@@ -3,17 +3,6 @@ using System.Globalization;
 
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>One result of redis-benchmark.</summary>
-/// <param name="RequestsPerSecond">The rate.</param>
-/// <param name="P50Ms">Median of latency, milliseconds.</param>
-/// <param name="P99Ms">99th percentile of latency, milliseconds.</param>
-/// <param name="MaxMs">Largest latency, milliseconds.</param>
-/// <param name="ServerSecondsPerMillion">Processor time that the server took for a million requests.</param>
-/// <param name="ClientLoad">Share of one processor that redis-benchmark took while it measured; it has one thread, so at 1 it was the limit.</param>
-/// <param name="ServerLoad">Share of one processor that the server took meanwhile.</param>
-internal readonly record struct Measurement(
-    double RequestsPerSecond, double P50Ms, double P99Ms, double MaxMs, double ServerSecondsPerMillion, double ClientLoad, double ServerLoad);
-
 /// <summary>Runs redis-benchmark against a server, bounded in requests and in time.</summary>
 internal static class RedisBenchmark
 {
@@ -29,36 +18,24 @@ internal static class RedisBenchmark
     }
 
     /// <summary>Whether the program is there.</summary>
-    public static bool IsInstalled(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(path => File.Exists(Path.Combine(path, program)));
+    public static bool IsInstalled(string program) => Peers.Find(program) is not null;
 
-    /// <summary>Runs one test on an empty data set that it fills as the test needs it.</summary>
-    public static Measurement Run(ServerProcess server, BenchmarkTest test, int pipeline, int requests)
+    /// <summary>Requests a second of one test, after the data set has been replaced by the test's keys.</summary>
+    public static double RateOnFreshKeys(ServerProcess server, BenchmarkTest test, int pipeline, int requests)
     {
-        using (var connection = new RespConnection(server.Port))
-        {
-            connection.Call("FLUSHALL");
-            test.Prepare(connection, requests);
-        }
-
-        var (serverBefore, clientBefore) = (server.ProcessorTime, ChildProcessorTime.Total);
-        var fields = Execute(server.Name, server.Port, test, pipeline, requests);
-        var (serverUsed, clientUsed) = (server.ProcessorTime - serverBefore, ChildProcessorTime.Total - clientBefore);
-
-        var rate = Number(fields[1]);
-        var seconds = requests / rate;
-        return new Measurement(
-            rate, Number(fields[4]), Number(fields[6]), Number(fields[7]), serverUsed.TotalSeconds * 1e6 / requests,
-            clientUsed.TotalSeconds / seconds, serverUsed.TotalSeconds / seconds);
+        using var connection = new RespConnection(server.Port);
+        connection.Call("FLUSHALL");
+        connection.FillNumbered(BenchmarkTest.KeySpace);
+        return Rate(server.Port, test, pipeline, requests);
     }
 
     /// <summary>Requests a second of one test, on the data that are there.</summary>
-    public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute($"port {port}", port, test, pipeline, requests)[1]);
+    public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute(port, test, pipeline, requests)[1]);
 
     /// <summary>Starts to set random keys, 16 requests in flight on each of 50 connections, until whoever started it kills it.</summary>
     public static Process StartSets(ServerProcess server)
     {
-        var process = Start(server.Port, BenchmarkTest.Find("SET")!, pipeline: 16, requests: int.MaxValue);
+        var process = Start(server.Port, BenchmarkTest.Of("SET"), pipeline: 16, requests: int.MaxValue);
         process.OutputDataReceived += (_, _) => { };
         process.BeginOutputReadLine();
         return process;
@@ -68,13 +45,13 @@ internal static class RedisBenchmark
         Process.Start(new ProcessStartInfo(
             "redis-benchmark",
             [
-                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{test.Clients}", "-d", $"{test.ValueLength}", "-r", $"{test.Keyspace}", "-P", $"{pipeline}",
+                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{BenchmarkTest.Clients}", "-d", $"{Dataset.ValueLength}", "-r", $"{BenchmarkTest.KeySpace}", "-P", $"{pipeline}",
                 "-n", $"{requests}", "--csv", .. test.Arguments,
             ])
         { RedirectStandardOutput = true, RedirectStandardError = true })!;
 
     /// <summary>Returns the fields test, rps, avg_latency_ms, min_latency_ms, p50_latency_ms, p95_latency_ms, p99_latency_ms and max_latency_ms.</summary>
-    private static string[] Execute(string server, int port, BenchmarkTest test, int pipeline, int requests)
+    private static string[] Execute(int port, BenchmarkTest test, int pipeline, int requests)
     {
         using var process = Start(port, test, pipeline, requests);
         var errors = process.StandardError.ReadToEndAsync();
@@ -82,13 +59,13 @@ internal static class RedisBenchmark
         if (!process.WaitForExit(RunLimit))
         {
             process.Kill();
-            throw new TimeoutException($"redis-benchmark {test.Name} -P {pipeline} against {server} took longer than {RunLimit}.");
+            throw new TimeoutException($"redis-benchmark {test.Name} -P {pipeline} against port {port} took longer than {RunLimit}.");
         }
 
         var fields = output.Result.Trim().Split('\n')[^1].Split(',').Select(field => field.Trim('"')).ToArray();
         return process.ExitCode == 0 && fields.Length == 8 && double.TryParse(fields[1], CultureInfo.InvariantCulture, out _)
             ? fields
-            : throw new InvalidOperationException($"redis-benchmark {test.Name} against {server} gave no result:\n{output.Result}{errors.Result}");
+            : throw new InvalidOperationException($"redis-benchmark {test.Name} against port {port} gave no result:\n{output.Result}{errors.Result}");
     }
 
     private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);

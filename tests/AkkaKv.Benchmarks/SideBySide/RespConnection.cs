@@ -56,16 +56,11 @@ internal sealed class RespConnection : IDisposable
     }
 
     /// <summary>A field of INFO as a number, or null if the server does not show it.</summary>
-    public long? InfoNumber(string section, string field)
-    {
-        foreach (var line in Call($"INFO {section}").Split("\r\n"))
-        {
-            if (line.StartsWith(field + ":", StringComparison.Ordinal))
-                return long.Parse(line.AsSpan(field.Length + 1), CultureInfo.InvariantCulture);
-        }
+    public long? InfoNumber(string section, string field) => InfoText(section, field) is { } text ? long.Parse(text, CultureInfo.InvariantCulture) : null;
 
-        return null;
-    }
+    /// <summary>A field of INFO, or null if the server does not show it.</summary>
+    public string? InfoText(string section, string field) =>
+        Call($"INFO {section}").Split("\r\n").FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
 
     /// <summary>Sets keys with numbers below <paramref name="count"/>, named as redis-benchmark names them, to values of <see cref="Dataset.ValueLength"/> bytes.</summary>
     public void FillNumbered(int count)

@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.SideBySide;
 internal sealed class ServerProcess : IDisposable
 {
     private const string RedisName = "redis-server";
-    private const string GarnetName = "garnet-server";
+    private const string OurName = "akkakv";
 
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
 
@@ -20,6 +20,12 @@ internal sealed class ServerProcess : IDisposable
 
     private ServerProcess(string name, int port, string program, string directory, string[] arguments)
     {
+        if (Peers.Find(program) is null)
+        {
+            Directory.Delete(directory);
+            throw new InvalidOperationException($"{program} is not there{(name == OurName ? "; build src/AkkaKv.Server, or name the program with --akkakv PATH" : "")}.");
+        }
+
         (Name, Port, _program, _directory, _arguments) = (name, port, program, directory, arguments);
         AppDomain.CurrentDomain.ProcessExit += OnExit;
         Start();
@@ -27,8 +33,8 @@ internal sealed class ServerProcess : IDisposable
 
     public string Name { get; }
 
-    /// <summary>Whether it is redis-server.</summary>
-    public bool IsRedis => Name == RedisName;
+    /// <summary>Whether it is an AkkaKv process.</summary>
+    public bool IsOurs => Name == OurName;
 
     public int Port { get; }
 
@@ -36,14 +42,10 @@ internal sealed class ServerProcess : IDisposable
     public TimeSpan StartTime { get; private set; }
 
     /// <summary>Processor time that the server has used so far.</summary>
-    public TimeSpan ProcessorTime
-    {
-        get
-        {
-            _process.Refresh();
-            return _process.TotalProcessorTime;
-        }
-    }
+    public TimeSpan ProcessorTime => Processes.ProcessorTime(_process);
+
+    /// <summary>See <see cref="Processes.CompilerTime"/>.</summary>
+    public TimeSpan CompilerTime => Processes.CompilerTime(_process.Id);
 
     /// <summary>Resident memory of the server, in bytes.</summary>
     public long ResidentBytes
@@ -73,7 +75,14 @@ internal sealed class ServerProcess : IDisposable
     public static ServerProcess StartGarnet(string program)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
-        return new ServerProcess(GarnetName, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
+        return new ServerProcess(Peers.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
+    }
+
+    /// <summary>Starts a <see cref="Rates.FloorServer"/>.</summary>
+    public static ServerProcess StartFloor()
+    {
+        var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
+        return new ServerProcess("floor", port, Processes.Self, directory, ["floor", $"{port}"]);
     }
 
     /// <summary>Starts a stand-alone AkkaKv data node.</summary>
@@ -83,7 +92,7 @@ internal sealed class ServerProcess : IDisposable
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
         return new ServerProcess(
-            "akkakv", port, program, directory,
+            OurName, port, program, directory,
             ["node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={directory}", .. settings.SelectMany(setting => (string[])["--set", setting])]);
     }
 
@@ -96,11 +105,7 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>Lets the process stand still, or go on.</summary>
-    public void Freeze(bool isFrozen)
-    {
-        using var kill = Process.Start("kill", [isFrozen ? "-STOP" : "-CONT", $"{_process.Id}"]);
-        kill.WaitForExit();
-    }
+    public void Freeze(bool isFrozen) => Processes.Freeze(_process.Id, isFrozen);
 
     public void Dispose()
     {

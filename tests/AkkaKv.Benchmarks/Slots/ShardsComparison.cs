@@ -39,7 +39,7 @@ internal static class ShardsComparison
         var hasRedis = options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
         using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
-        Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {PairedRates.Bounds(options.Rounds)}.");
+        Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         Console.WriteLine();
         Console.WriteLine($"| | one master | {options.Shards} shards | shards / one | Redis Cluster / redis-server |");
         Console.WriteLine("|---|---|---|---|---|");
@@ -47,11 +47,11 @@ internal static class ShardsComparison
         Console.WriteLine($"| bytes for each of a million keys at a master | {bytesOfOne:F1} | {bytesOfSeveral:F1} | {bytesOfSeveral / bytesOfOne:F2} | |");
         foreach (var (name, pipeline, requests, way) in Rows)
         {
-            var test = BenchmarkTest.Find(name)!;
+            var test = BenchmarkTest.Of(name);
             var (toOne, toSeveral, words) = way switch
             {
                 Way.Router => (test, test, "through the router"),
-                Way.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{test.Keyspace / options.Shards}"), "at the masters, one client's thread for all"),
+                Way.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{BenchmarkTest.KeySpace / options.Shards}"), "at the masters, one client's thread for all"),
                 _ => (test, With(test, "--cluster"), "at the masters"),
             };
             var ours = PairedRates.Measure(

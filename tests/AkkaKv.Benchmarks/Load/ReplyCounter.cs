@@ -1,0 +1,58 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
+namespace AkkaKv.Benchmarks.Load;
+
+/// <summary>Counts the RESP2 replies of one connection, however they are split, and skips the content of bulk strings unread.</summary>
+internal sealed class ReplyCounter
+{
+    private byte _type;
+    private int _number;
+    private int _bytesToSkip;
+    private int _valuesLeft = 1;
+
+    /// <summary>Returns how many replies end in these bytes.</summary>
+    /// <exception cref="InvalidOperationException">A reply is an error, nil or an empty array: the server did not do the work that is measured.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int Count(ReadOnlySpan<byte> bytes)
+    {
+        var (type, number, skip, values) = (_type, _number, _bytesToSkip, _valuesLeft);
+        var (at, replies) = (0, 0);
+        while (at < bytes.Length)
+        {
+            if (skip == 0)
+            {
+                if (type == 0)
+                    (type, number) = (bytes[at++], 0);
+                if (type is not ((byte)'+' or (byte)':' or (byte)'$' or (byte)'*'))
+                    throw Refusal(bytes[(at - 1)..]);
+
+                // Only a length is used. A minus sign sorts below the digits, so that of nil comes out negative.
+                for (; at < bytes.Length && bytes[at] != '\n'; at++)
+                {
+                    if (bytes[at] != '\r')
+                        number = (number * 10) + bytes[at] - '0';
+                }
+
+                if (at++ == bytes.Length)
+                    break;
+                if (type == '$')
+                    skip = number >= 0 ? number + 2 : throw Refusal("nil"u8);
+                else if (type == '*')
+                    values += number > 0 ? number : throw Refusal("an empty array"u8);
+                type = 0;
+            }
+
+            var skipped = Math.Min(skip, bytes.Length - at);
+            at += skipped;
+            skip -= skipped;
+            if (skip == 0 && --values == 0)
+                (values, replies) = (1, replies + 1);
+        }
+
+        (_type, _number, _bytesToSkip, _valuesLeft) = (type, number, skip, values);
+        return replies;
+    }
+
+    private static InvalidOperationException Refusal(ReadOnlySpan<byte> reply) => new($"The server answered {Encoding.ASCII.GetString(reply).Split('\r')[0]}");
+}

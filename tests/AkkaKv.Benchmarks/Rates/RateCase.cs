@@ -1,0 +1,40 @@
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Rates;
+
+/// <summary>One round on one server. The processor time is that of all its threads for one request; loads are shares of one processor.</summary>
+internal sealed record Sample(double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
+{
+    public double ServerLoad => ProcessorMicroseconds * Rate / 1e6;
+}
+
+/// <summary>All rounds of one case on one server.</summary>
+internal sealed record Series(Contender Server, List<Sample> Rounds)
+{
+    /// <summary>A server that is busy for less of the time has waited for requests.</summary>
+    public const double Saturated = 0.9;
+
+    /// <summary>Whether the load generator or the machine limited the rate, and not the server.</summary>
+    public bool IsStarved => Median(sample => sample.ServerLoad) < Saturated;
+
+    public double Median(Func<Sample, double> figure) => Estimate.Of(Rounds.Select(figure)).Median;
+}
+
+/// <summary>One test at one pipeline depth, on all servers that took part.</summary>
+internal sealed record RateCase(RateTest Test, int Pipeline, Series[] Series)
+{
+    /// <summary>Our rate divided by that of the side's fastest server; null if the side took no part.</summary>
+    public Estimate? RateOver(Side side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
+
+    /// <summary>Our processor time divided by that of the side's cheapest server.</summary>
+    public Estimate? ProcessorOver(Side side) => CostOver(side, sample => sample.ProcessorMicroseconds);
+
+    /// <summary>The same for any figure of which less is better. The medians choose the server: the best of each round would count noise in the side's favour.</summary>
+    public Estimate? CostOver(Side side, Func<Sample, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
+
+    public IEnumerable<Series> On(Side side) => Series.Where(series => series.Server.Side == side);
+
+    private Estimate? Over(Series? other, Func<Sample, double> figure) => other is not null && On(Side.Ours).SingleOrDefault() is { } ours
+        ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
+        : null;
+}

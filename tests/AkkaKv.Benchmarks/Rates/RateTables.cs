@@ -1,0 +1,57 @@
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Rates;
+
+/// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
+internal sealed class RateTables(List<Contender> contenders, List<RateCase> cases, SideBySideOptions options)
+{
+    /// <summary>Thousands of requests a second, and microseconds of processor time for one.</summary>
+    public static string Figures(Series series) =>
+        $"{Markdown.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / {series.Median(sample => sample.ProcessorMicroseconds):F2}";
+
+    public void Print()
+    {
+        Console.WriteLine(
+            $"""
+            Medians of {options.Rounds} rounds with {string.Join(" or ", options.Tests.Select(test => test.Connections).Distinct())} connections{(options.Tests.All(test => test.IsLarge) ? "" : $" over {options.Keys:N0} keys")}. Under each server: thousand requests a second / µs of processor time for one.
+            {(options.SharesProcessors ? "The server and the load generator share all processors." : $"The load generator has one processor, and the server has {Environment.ProcessorCount - 1}.")}
+            Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
+            † The server was busy less than {Series.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
+            """);
+        var columns = RatioColumns().Where(column => cases.Any(one => column.Ratio(one) is not null)).ToArray();
+        foreach (var depth in cases.GroupBy(one => one.Pipeline))
+        {
+            Markdown.Header([$"-P {depth.Key}", .. contenders.Select(contender => contender.Name), .. columns.Select(column => column.Title)]);
+            foreach (var one in depth)
+            {
+                var figures = contenders.Select(contender => one.Series.FirstOrDefault(series => series.Server == contender) is { } found ? Figures(found) : "–");
+                Markdown.Row([one.Test.Name, .. figures, .. columns.Select(column => column.Ratio(one)?.ToString() ?? "–")]);
+            }
+        }
+
+        if (options.ShowsDetails)
+            PrintDetails();
+    }
+
+    private IEnumerable<(string Title, Func<RateCase, Estimate?> Ratio)> RatioColumns()
+    {
+        yield return ("rate / before", one => one.RateOver(Side.Before));
+        yield return ("time / before", one => one.ProcessorOver(Side.Before));
+        yield return ("rate / best peer", one => one.RateOver(Side.Peer));
+        yield return ("time / best peer", one => one.ProcessorOver(Side.Peer));
+        yield return ("rate / Garnet", one => one.RateOver(Side.Garnet));
+        if (options.Tests.Any(test => test.IsLarge))
+            yield return ("p99 / best peer", one => one.CostOver(Side.Peer, sample => sample.P99Ms));
+    }
+
+    private void PrintDetails()
+    {
+        Func<Sample, double>[] figures = [it => it.P50Ms, it => it.P99Ms, it => it.MaxMs, it => it.ServerLoad, it => it.GeneratorLoad];
+        Markdown.Header("", "server", "p50, ms", "p99, ms", "max, ms", "server's load", "generator's load");
+        foreach (var one in cases)
+        {
+            foreach (var series in one.Series)
+                Markdown.Row([$"{one.Test.Name} -P {one.Pipeline}", series.Server.Name, .. figures.Select(figure => $"{series.Median(figure):F2}")]);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+namespace AkkaKv.Benchmarks.SideBySide;
+
+/// <summary>The median of some rounds with its <see cref="Bounds"/>, which assume nothing about how the noise is distributed.</summary>
+internal sealed record Estimate(double Median, double Low, double High)
+{
+    /// <summary>With fewer rounds even their whole range holds the median less often than 95 times in 100.</summary>
+    private const int ConfidentRoundsMin = 6;
+
+    /// <summary>What stands behind a ratio, in words.</summary>
+    public static string Bounds(int rounds) => rounds >= ConfidentRoundsMin ? "the median's 95 % confidence interval" : "the range";
+
+    public static Estimate Of(IEnumerable<double> rounds)
+    {
+        double[] sorted = [.. rounds.Order()];
+        var outside = Outside(sorted.Length);
+        return new Estimate((sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2, sorted[outside], sorted[^(outside + 1)]);
+    }
+
+    public override string ToString() => ToString("F2");
+
+    public string ToString(string format) => $"{Median.ToString(format)} ({Low.ToString(format)} to {High.ToString(format)})";
+
+    /// <summary>How many rounds at each end lie outside of the interval, by the sign test: each round falls below the median as a coin shows heads.</summary>
+    private static int Outside(int rounds)
+    {
+        var exactly = Math.Pow(0.5, rounds);
+        var (count, atMost) = (0, exactly);
+        while (true)
+        {
+            exactly *= (double)(rounds - count) / (count + 1);
+            if ((atMost += exactly) > 0.025)
+                return count;
+            count++;
+        }
+    }
+}
