@@ -86,8 +86,9 @@ Task("Upgrade")
 });
 
 Task("Bench")
-    .Description("What a command costs, and that none allocates; growth; rates, latencies, memory and start beside redis-server where there is one; ten failovers. --quick: minutes instead of half an hour. --filter=NAME: BenchmarkDotNet instead.")
+    .Description("Checks that no command allocates or stalls, and writes docs/benchmarks.md. --quick: tiny sizes, into artifacts/benchmarks. --filter=NAME: BenchmarkDotNet instead.")
     .IsDependentOn("Build")
+    .IsDependentOn("Publish")
     .Does(() =>
 {
     if (HasArgument("filter"))
@@ -95,12 +96,9 @@ Task("Bench")
         RunBenchmarks($"--filter {Argument<string>("filter")}");
         return;
     }
-    // The modes say themselves what they leave out where redis-server or redis-benchmark is not installed.
     var quick = HasArgument("quick") ? " --quick" : "";
     RunBenchmarks("--quick");
-    foreach (var mode in new[] { "redis", "latency", "memory", "start", "rdb", "replication", "backup" })
-        RunBenchmarks(mode + quick);
-    RunBenchmarks("failover");
+    RunBenchmarks("report" + quick);
     RunBenchmarks("growth" + quick);
 });
 

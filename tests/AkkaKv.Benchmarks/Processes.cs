@@ -44,6 +44,9 @@ internal static partial class Processes
         _ = Signal(processId, isFrozen ? stop : resume);
     }
 
+    /// <summary>Sends SIGKILL to what is left of the process group that a process of ours has led.</summary>
+    public static void KillGroup(int leaderId) => _ = Signal(-leaderId, 9);
+
     [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]
     private static partial int GetClock(int processId, out int clock);
 

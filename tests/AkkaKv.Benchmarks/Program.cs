@@ -2,11 +2,13 @@ using AkkaKv.Benchmarks;
 using AkkaKv.Benchmarks.Backups;
 using AkkaKv.Benchmarks.Cache;
 using AkkaKv.Benchmarks.Failover;
+using AkkaKv.Benchmarks.Footprint;
 using AkkaKv.Benchmarks.Latency;
 using AkkaKv.Benchmarks.Persistence;
 using AkkaKv.Benchmarks.Quorum;
 using AkkaKv.Benchmarks.Rates;
 using AkkaKv.Benchmarks.Replication;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.Router;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
@@ -14,6 +16,7 @@ using BenchmarkDotNet.Running;
 
 const string usage =
     $"""
+    {ReportOptions.Usage}
     --quick            time and allocated bytes of each operation in seconds; fails if one allocates that must not
     growth [KEYS]      the slowest single change while ten million keys are added and removed; fails if one took longer than a millisecond
     attach [KEYS]      the largest gap between answers of a master while a replica attaches to its million keys
@@ -21,6 +24,7 @@ const string usage =
     {SideBySideOptions.Usage}
     {LatencyOptions.Usage}
     {MemoryOptions.Usage}
+    {FootprintOptions.Usage}
     {StartOptions.Usage}
     {CacheOptions.Usage}
     {RdbOptions.Usage}
@@ -49,6 +53,9 @@ try
         ["floor", var port] => FloorServer.Execute(int.Parse(port)),
         ["latency", .. var rest] => LatencyComparison.Execute(LatencyOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
+        ["rest", .. var rest] => RestProbe.Execute(FootprintOptions.Parse(rest)),
+        ["pauses", .. var rest] => PauseProbe.Execute(FootprintOptions.Parse(rest)),
+        ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),
         ["start", .. var rest] => StartComparison.Execute(StartOptions.Parse(rest)),
         ["cache", .. var rest] => CacheComparison.Execute(CacheOptions.Parse(rest)),
         ["rdb", .. var rest] => RdbComparison.Execute(RdbOptions.Parse(rest)),
@@ -63,7 +70,7 @@ try
         _ => RunBenchmarks(args),
     };
 }
-catch (Exception exception) when (exception is FormatException or InvalidOperationException or TimeoutException)
+catch (Exception exception) when (exception is FormatException or InvalidOperationException or TimeoutException or IOException or System.Net.Sockets.SocketException)
 {
     Console.Error.WriteLine(exception.Message);
     return 2;

@@ -14,7 +14,7 @@ internal static class ToolCosts
         using (var source = options.StartNode(options.Keys))
             ToolProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{source.Port}");
         var file = new FileInfo(Directory.GetFiles(archive.Path, "*.rdb", SearchOption.AllDirectories).Single());
-        string[] peers = [.. ((string[])["redis-server-8.8", "valkey-server", "redis-server"]).Where(peer => RedisBenchmark.CanCompare(peer))];
+        string[] peers = [.. ((string[])[Peers.Redis, Peers.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
         var table = new FigureTable();
         for (var round = 0; round < options.Rounds; round++)
         {

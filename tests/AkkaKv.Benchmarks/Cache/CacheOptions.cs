@@ -7,9 +7,10 @@ internal sealed record CacheOptions
 {
     public const string Usage =
         """
-        cache [--akkakv PATH] [--minutes N] [--rate N] [--megabytes N] [--scale N] [--policies LIST] [--quick]
+        cache [--akkakv PATH] [--minutes N | --seconds N] [--rate N] [--megabytes N] [--scale N] [--policies LIST] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --minutes N        how long in all; each policy gets its part (60)
+          --seconds N        the same in seconds
           --rate N           writes a second, and as many reads (10000)
           --megabytes N      maxmemory (100)
           --scale N          values N times as large as 16 bytes to 16 KB (1)
@@ -41,7 +42,7 @@ internal sealed record CacheOptions
         var options = new CacheOptions
         {
             AkkaKvProgram = arguments.Text("--akkakv", SideBySideOptions.BuiltProgram),
-            Duration = TimeSpan.FromMinutes(arguments.Number("--minutes", quick ? 1 : 60)),
+            Duration = TimeSpan.FromSeconds(arguments.Number("--seconds", 60 * arguments.Number("--minutes", quick ? 1 : 60, max: 1_000_000))),
             Rate = arguments.Number("--rate", 10_000, max: 1_000_000),
             Megabytes = arguments.Number("--megabytes", 100),
             Scale = arguments.Number("--scale", 1, max: 64),

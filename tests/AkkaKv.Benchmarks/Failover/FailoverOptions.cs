@@ -31,6 +31,8 @@ internal sealed record FailoverOptions
 
     public IReadOnlyList<string> Sets { get; init; } = [];
 
+    public bool IsAsynchronous => Sets.Contains("akkakv.replication.quorum.nodes=");
+
     /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static FailoverOptions Parse(ReadOnlySpan<string> arguments)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Failover;
@@ -74,10 +75,12 @@ internal sealed class FailoverTrials : IDisposable
         GapTable.WriteHeader();
         foreach (var kind in _options.Kinds)
         {
-            var trials = new List<(double, string)>();
+            var trials = new List<(double GapMs, string Phases)>();
             for (var trial = 1; trial <= _options.Trials; trial++)
                 trials.Add(Replace(kind, writer));
             GapTable.WriteLine(kind, "AkkaKv", trials);
+            if (kind == FailoverKind.Kill)
+                (_options.IsAsynchronous ? Goal.AsynchronousFailover : Goal.QuorumFailover).Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
         }
 
         Await("both replicas", () => ReplicasOnline() == 2);

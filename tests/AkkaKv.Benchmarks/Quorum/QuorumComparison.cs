@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using AkkaKv.Benchmarks.Load;
+using AkkaKv.Benchmarks.Rates;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Quorum;
@@ -7,59 +10,87 @@ namespace AkkaKv.Benchmarks.Quorum;
 /// <summary>What it costs that no acknowledged write is lost: a master with two replicas that answers when a majority has the write, the same one without that, and redis-server with <c>WAIT 1</c> behind each write.</summary>
 internal static class QuorumComparison
 {
-    /// <summary>.NET compiles code finally while it runs, for which clients that take all processors leave little time.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
+    private const int Keys = 100_000;
 
-    private static readonly (string Name, BatchLoad Load, int Clients, int Pipeline)[] Rows =
+    /// <summary>Each load is measured in parts, so that one stall does not decide the median.</summary>
+    private const int Parts = 5;
+
+    private static readonly (string Name, string Request, int Clients, int Pipeline)[] Rows =
     [
-        ("SET, 50 clients, -P 16", BatchLoad.Set, 50, 16), ("GET, 50 clients, -P 16", BatchLoad.Get, 50, 16), ("SET, 50 clients, -P 1", BatchLoad.Set, 50, 1), ("SET, one client, -P 1", BatchLoad.Set, 1, 1),
+        ("SET, 50 clients, -P 16", RateTest.Set, 50, 16), ("GET, 50 clients, -P 16", RateTest.Get, 50, 16), ("SET, 50 clients, -P 1", RateTest.Set, 50, 1), ("SET, one client, -P 1", RateTest.Set, 1, 1),
     ];
 
     public static int Execute(QuorumOptions options)
     {
-        var time = TimeSpan.FromSeconds(options.Seconds);
-        var (quorum, alone, redis) = (new double[Rows.Length, options.Rounds], new double[Rows.Length, options.Rounds], new double[Rows.Length, options.Rounds]);
-        var hasRedis = RedisBenchmark.IsInstalled("redis-server");
+        if (!LoadGenerator.CanRun())
+            return 0;
+        List<Figures> quorum = [], asynchronous = [], redis = [];
         for (var round = 0; round < options.Rounds; round++)
         {
-            MeasureLocal(options, [], (row, rate) => quorum[row, round] = rate);
-            MeasureLocal(options, ["--set", "akkakv.replication.quorum.nodes="], (row, rate) => alone[row, round] = rate);
-            if (!hasRedis)
-                continue;
-            using var master = ServerProcess.StartRedis("--repl-diskless-sync-delay", "0");
-            using var first = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
-            using var second = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
-            Measure(master.Port, waits: true, (row, rate) => redis[row, round] = rate);
+            quorum.AddRange(MeasureLocal(options));
+            asynchronous.AddRange(MeasureLocal(options, "--set", "akkakv.replication.quorum.nodes="));
+            if (RedisBenchmark.IsInstalled("redis-server"))
+                redis.AddRange(MeasureRedis(options));
         }
 
-        Console.WriteLine($"Requests a second, medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors, which all servers and clients share.");
-        Console.WriteLine();
-        Console.WriteLine("| | quorum of three | asynchronous | quorum / asynchronous | redis-server, WAIT 1 behind each SET |");
-        Console.WriteLine("|---|---|---|---|---|");
+        Console.WriteLine($"Requests a second / µs of processor time for one on all three nodes; medians of {options.Rounds * Parts} samples.");
+        Markdown.Header("", "quorum of three", "asynchronous", "rate, quorum / asynchronous", "redis-server, WAIT 1 behind each SET");
         for (var row = 0; row < Rows.Length; row++)
         {
-            var (ours, without) = (Median(quorum, row), Median(alone, row));
-            Console.WriteLine($"| {Rows[row].Name} | {ours:N0} | {without:N0} | {ours / without:F2} | {(hasRedis ? $"{Median(redis, row):N0}" : "–")} |");
+            var (with, without) = (Median(quorum, row), Median(asynchronous, row));
+            Markdown.Row(Rows[row].Name, Show(with), Show(without), $"{with.Rate / without.Rate:F2}", redis.Count > 0 ? Show(Median(redis, row)) : "–");
         }
 
+        Goal.QuorumWrite.Record(Median(quorum, Rows.Length - 1).ProcessorMicroseconds);
         return 0;
-
-        void MeasureLocal(QuorumOptions options, string[] sets, Action<int, double> add)
-        {
-            using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, sets);
-            Measure(topology.MasterPort(0), waits: false, add);
-        }
-
-        void Measure(int port, bool waits, Action<int, double> add)
-        {
-            AwaitReplicas(port);
-            BatchLoad.Fill(port);
-            BatchLoad.Set.Run(port, 50, 16, WarmUp);
-            BatchLoad.Get.Run(port, 50, 16, WarmUp);
-            for (var row = 0; row < Rows.Length; row++)
-                add(row, (waits && Rows[row].Load == BatchLoad.Set ? BatchLoad.SetAndWait : Rows[row].Load).Run(port, Rows[row].Clients, Rows[row].Pipeline, time));
-        }
     }
+
+    private static List<Figures> MeasureLocal(QuorumOptions options, params string[] sets)
+    {
+        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, sets);
+        return Measure(topology.MasterPort(0), options, behindSet: "", () => topology.ProcessorTime("master") + topology.ProcessorTime("replica"));
+    }
+
+    private static List<Figures> MeasureRedis(QuorumOptions options)
+    {
+        using var master = ServerProcess.StartRedis("--repl-diskless-sync-delay", "0");
+        using var first = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
+        using var second = ServerProcess.StartRedis("--replicaof", $"127.0.0.1 {master.Port}");
+        return Measure(master.Port, options with { WarmUp = options.WarmUp / 10 }, ";WAIT 1 1000", () => master.ProcessorTime + first.ProcessorTime + second.ProcessorTime);
+    }
+
+    private static List<Figures> Measure(int port, QuorumOptions options, string behindSet, Func<TimeSpan> processorTime)
+    {
+        AwaitReplicas(port);
+        LoadGenerator.Fill(port, RateTest.Set, Keys);
+
+        // A single client makes the most acknowledgements, and leaves .NET a processor for optimising their code.
+        using (var single = new LoadGenerator(port, 1))
+            single.Run(new RequestBatch(RateTest.Set, 1, Keys), options.WarmUp);
+        var figures = new List<Figures>();
+        foreach (var (row, (_, request, clients, pipeline)) in Rows.Index())
+        {
+            using var generator = new LoadGenerator(port, clients);
+            var batch = new RequestBatch(request == RateTest.Set ? request + behindSet : request, pipeline, Keys);
+            generator.Run(batch, options.WarmUp / 10);
+            for (var part = 0; part < Parts; part++)
+            {
+                var before = processorTime();
+                var result = generator.Run(batch, TimeSpan.FromSeconds(options.Seconds) / Parts);
+                figures.Add(new Figures(row, result.Rate, (processorTime() - before).TotalMicroseconds / result.Requests));
+            }
+        }
+
+        return figures;
+    }
+
+    private static Figures Median(List<Figures> all, int row)
+    {
+        var parts = all.FindAll(part => part.Row == row);
+        return new Figures(row, Estimate.Of(parts.Select(part => part.Rate)).Median, Estimate.Of(parts.Select(part => part.ProcessorMicroseconds)).Median);
+    }
+
+    private static string Show(Figures figures) => $"{figures.Rate:N0} / {Markdown.Number(figures.ProcessorMicroseconds)}";
 
     private static void AwaitReplicas(int port)
     {
@@ -83,9 +114,5 @@ internal static class QuorumComparison
         }
     }
 
-    private static double Median(double[,] figures, int row)
-    {
-        var sorted = Enumerable.Range(0, figures.GetLength(1)).Select(round => figures[row, round]).Order().ToArray();
-        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
-    }
+    private sealed record Figures(int Row, double Rate, double ProcessorMicroseconds);
 }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Benchmarks.Load;
 using AkkaKv.Benchmarks.SideBySide;
 
@@ -43,6 +44,8 @@ internal sealed class Contender : IDisposable
     public Side Side { get; }
 
     public string Name { get; }
+
+    public TimeSpan CompilerTime => _server.CompilerTime;
 
     private RateTest Test => _test ?? throw new InvalidOperationException("No test is prepared.");
 
@@ -104,12 +107,13 @@ internal sealed class Contender : IDisposable
         // Code that runs once for a batch gets hot soonest without pipelining.
         if (isFirst)
             LoadFor(_options.WarmUp * 5, [1]);
-        for (var pass = 0; pass < WarmUpPassesMax; pass++)
+
+        // One quiet pass may be only the delay before .NET begins to count calls.
+        for (var (pass, quiet) = (0, 0); pass < WarmUpPassesMax && quiet < 2; pass++)
         {
             var before = _server.CompilerTime;
             LoadFor(_options.WarmUp, _options.Pipelines);
-            if (_server.CompilerTime - before < _options.WarmUp / 100)
-                return;
+            quiet = _server.CompilerTime - before < _options.WarmUp / 50 ? quiet + 1 : 0;
         }
     }
 
@@ -176,7 +180,7 @@ internal sealed class Contender : IDisposable
         {
             return work();
         }
-        catch (Exception failure) when (failure is InvalidOperationException or TimeoutException or IOException)
+        catch (Exception failure) when (failure is InvalidOperationException or TimeoutException or IOException or SocketException)
         {
             throw new InvalidOperationException($"{test.Name} on {Name}: {failure.Message}", failure);
         }

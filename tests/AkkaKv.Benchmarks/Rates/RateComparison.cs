@@ -1,4 +1,5 @@
 using AkkaKv.Benchmarks.Load;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Rates;
@@ -6,11 +7,14 @@ namespace AkkaKv.Benchmarks.Rates;
 /// <summary>Loads an AkkaKv node and its peers in many short turns, so that all suffer alike from whatever else the machine does.</summary>
 internal static class RateComparison
 {
+    private const double CompilingShareMax = 0.05;
+
     public static int Execute(SideBySideOptions options)
     {
         if (!LoadGenerator.CanRun())
             return 0;
         var (contenders, cases, leftOut) = (new List<Contender>(), new List<RateCase>(), new List<string>());
+        var failures = new List<string>();
         try
         {
             var split = options.SharesProcessors ? null : new ProcessorSplit();
@@ -20,8 +24,16 @@ internal static class RateComparison
             split?.MoveToGenerator();
             foreach (var test in options.Tests)
             {
-                var ready = Prepare(contenders, test, leftOut);
-                cases.AddRange(options.Pipelines.Select(pipeline => Measure(ready, test, pipeline, options.Rounds)));
+                try
+                {
+                    var ready = Prepare(contenders, test, leftOut);
+                    cases.AddRange(options.Pipelines.Select(pipeline => Measure(ready, test, pipeline, options.Rounds)));
+                }
+                catch (InvalidOperationException failure)
+                {
+                    Console.Error.WriteLine(failure.Message);
+                    failures.Add(failure.Message);
+                }
             }
         }
         finally
@@ -32,7 +44,20 @@ internal static class RateComparison
         new RateTables(contenders, cases, options).Print();
         if (leftOut.Count > 0)
             Console.WriteLine($"\nLeft out: {string.Join("; ", leftOut)}.");
-        return 0;
+        failures.ForEach(failure => Console.WriteLine($"\nFailed: {failure}"));
+        RecordGoals(cases.FindAll(one => !one.Test.IsLarge));
+        return failures.Count == 0 ? 0 : 1;
+    }
+
+    private static void RecordGoals(List<RateCase> cases)
+    {
+        Goal.RequestTime.Record(At(1, one => one.ProcessorOver(Side.Peer)));
+        Goal.RateAt16.Record(At(16, one => one.RateOver(Side.Peer)));
+        Goal.RateAt64.Record(At(64, one => one.RateOver(Side.Peer)));
+        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1).Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(Side.Garnet)?.Median ?? double.NaN)));
+
+        IEnumerable<(string, double)> At(int pipeline, Func<RateCase, Estimate?> ratio) =>
+            cases.Where(one => one.Pipeline == pipeline).Select(one => (one.Test.Name, ratio(one)?.Median ?? double.NaN));
     }
 
     private static IEnumerable<(Side, ServerProcess)> Start(SideBySideOptions options)
@@ -75,6 +100,7 @@ internal static class RateComparison
     {
         Series[] all = [.. contenders.Select(contender => new Series(contender, []))];
         Series[] order = [.. all];
+        var compiledBefore = contenders.ToDictionary(contender => contender, contender => contender.CompilerTime);
         for (var round = 0; round < rounds; round++)
         {
             // In a fixed order each server would always inherit the same neighbour's caches.
@@ -84,6 +110,12 @@ internal static class RateComparison
         }
 
         Console.Error.WriteLine($"{test.Name} -P {pipeline}: {string.Join(", ", all.Select(series => $"{series.Server.Name} {RateTables.Figures(series)}"))}");
+        foreach (var (server, samples) in all)
+        {
+            if ((server.CompilerTime - compiledBefore[server]).TotalSeconds / samples.Sum(sample => sample.Seconds) is > CompilingShareMax and var share)
+                Console.Error.WriteLine($"{server.Name} still compiled code for {share:P0} of that time; raise --warm-up-ms.");
+        }
+
         return new RateCase(test, pipeline, all);
     }
 }

@@ -18,6 +18,8 @@ internal sealed class RateTables(List<Contender> contenders, List<RateCase> case
             Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
             † The server was busy less than {Series.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
+        if (!options.SharesProcessors && contenders.Any(contender => contender.Side == Side.Garnet))
+            Console.WriteLine("Garnet serves from several threads; on a machine with few processors, judge it with --shared.");
         var columns = RatioColumns().Where(column => cases.Any(one => column.Ratio(one) is not null)).ToArray();
         foreach (var depth in cases.GroupBy(one => one.Pipeline))
         {

@@ -36,6 +36,13 @@ internal sealed class LocalProcesses : IDisposable
 
     public int RouterPort { get; }
 
+    /// <summary>All its processes with the roles in which they started, including the one that started the others.</summary>
+    public IEnumerable<(string Role, int Id)> Members => _children.Append(("launcher", _parent.Id));
+
+    /// <summary>The processor time of all processes that started in a role.</summary>
+    public TimeSpan ProcessorTime(string role) =>
+        TimeSpan.FromSeconds(Average(role, process => Processes.ProcessorTime(process).TotalSeconds) * _children.Count(child => child.Role == role));
+
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);
 

@@ -1,73 +1,81 @@
+using System.Diagnostics;
+using AkkaKv.Benchmarks.Report;
+
 namespace AkkaKv.Benchmarks.SideBySide;
 
 /// <summary>
-/// Resident memory by which a server grows for many keys, many small hashes, one large sorted set, and idle connections: an AkkaKv node and redis-server, each in a
+/// Resident memory by which a server grows for many keys, many small hashes, one large sorted set, and idle connections: an AkkaKv node, Redis and Valkey, each in a
 /// fresh process. used_memory is what the server says itself.
 /// </summary>
 internal static class MemoryComparison
 {
-    // Grows what every process needs once (code, buffers), so that it is not counted for the items.
-    private const int WarmUpItems = 20_000;
+    // Few, because a server may keep their pages and reuse them for the items that are counted.
+    private const int WarmUpItems = 2000;
+
+    // Grows what every process needs once (buffers, and in .NET optimised code), so that it is not counted for the items.
+    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(1.5);
+
+    // Lets a server finish a rehash and free the old table.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromMilliseconds(500);
 
     private static readonly Kind[] Kinds =
     [
-        new("strings", $"keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values", "SET", (connection, count) => connection.FillNumbered(count)),
-        new("hashes", "hashes of 5 fields with 16-byte values", "HSET", FillHashes),
-        new("zset", "elements of one sorted set, 20-byte members", "ZADD", FillSortedSet),
+        new("strings", $"keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values", (connection, count) => connection.FillNumbered(count)),
+        new("expiring", "keys of 16 bytes with 16-byte values and a TTL", FillExpiring),
+        new("hashes", "hashes of 5 fields with 16-byte values", FillHashes),
+        new("zset", "elements of one sorted set, 20-byte members", FillSortedSet),
     ];
 
     public static int Execute(MemoryOptions options)
     {
-        var hasRedis = RedisBenchmark.CanCompare("redis-server");
-        var table = new ComparisonTable();
+        Func<ServerProcess>[] starts =
+        [
+            () => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="),
+            .. ((string[])[Peers.Redis, Peers.Valkey]).Where(Peers.IsAvailable).Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
+        ];
+        Markdown.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, Peers.Describe), "resident, ours / best peer"]);
+        var ratios = new List<(string, double)>();
         foreach (var kind in Kinds.Where(kind => options.Kinds.Contains(kind.Name)))
-            Compare(table, hasRedis, options, $"{options.Count:N0} {kind.What}", server => MeasureItems(server, kind, options.Count));
+            ratios.Add((kind.Name, Show($"{options.Count:N0} {kind.What}", OnEach(starts, server => MeasureItems(server, kind, options.Count)))));
+        Goal.BytesPerKey.Record(ratios);
         if (options.Kinds.Contains("connections"))
         {
             foreach (var count in options.Connections)
-                Compare(table, hasRedis, options, $"{count:N0} idle connections", server => IdleConnections.Measure(server, count));
+                Show($"{count:N0} idle connections", OnEach(starts, server => IdleConnections.Measure(server, count)));
         }
 
-        table.Print();
         return 0;
     }
 
-    private static void Compare(ComparisonTable table, bool hasRedis, MemoryOptions options, string what, Func<ServerProcess, BytesPerItem?> measure)
+    private static T[] OnEach<T>(Func<ServerProcess>[] starts, Func<ServerProcess, T> measure) => Array.ConvertAll(starts, start =>
     {
-        if (hasRedis)
-        {
-            using var redis = ServerProcess.StartRedis();
-            Add(redis);
-        }
+        using var server = start();
+        return measure(server);
+    });
 
-        using var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save=");
-        Add(node);
-
-        void Add(ServerProcess server)
-        {
-            if (measure(server) is not { } bytes)
-            {
-                Console.WriteLine($"{what}: left out, because {server.Name} does not serve the command.\n");
-                return;
-            }
-
-            table.Add($"{what}: resident, bytes each", server, bytes.Resident);
-            table.Add($"{what}: used_memory, bytes each", server, bytes.Used);
-        }
+    /// <summary>Prints a row, ours first, and returns its ratio.</summary>
+    private static double Show(string what, BytesPerItem[] sizes)
+    {
+        var ratio = sizes.Length > 1 ? sizes[0].Resident / sizes[1..].Min(size => size.Resident) : double.NaN;
+        Markdown.Row([what, .. sizes.Select(size => $"{size.Resident:N1} ({size.Used:N1})"), double.IsFinite(ratio) ? $"{ratio:F2}" : "–"]);
+        return ratio;
     }
 
-    private static BytesPerItem? MeasureItems(ServerProcess server, Kind kind, int count)
+    private static BytesPerItem MeasureItems(ServerProcess server, Kind kind, int count)
     {
         using var connection = new RespConnection(server.Port);
-        if (!connection.Serves(kind.Command))
-            return null;
-        kind.Fill(connection, WarmUpItems);
-        connection.Call("FLUSHALL");
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < WarmUpTime / (server.IsOurs ? 1 : 10);)
+            kind.Fill(connection, WarmUpItems);
+        connection.Call("FLUSHALL SYNC");
         var (usedBefore, residentBefore) = (connection.InfoNumber("memory", "used_memory") ?? 0, server.ResidentBytes);
         kind.Fill(connection, count);
+        Thread.Sleep(SettlingTime);
         var used = (connection.InfoNumber("memory", "used_memory") ?? 0) - usedBefore;
         return new BytesPerItem(used / (double)count, (server.ResidentBytes - residentBefore) / (double)count);
     }
+
+    private static void FillExpiring(RespConnection connection, int count) =>
+        connection.SendMany(count, (request, number) => request.Add("SET"u8).Add($"key:{number:D12}").Add($"val:{number:D12}").Add("EX"u8).Add("3600"u8));
 
     private static void FillHashes(RespConnection connection, int count) => connection.SendMany(count, (request, number) =>
     {
@@ -82,7 +90,7 @@ internal static class MemoryComparison
         connection.SendMany(count, (request, number) => request.Add("ZADD"u8).Add("zset").Add($"{random.Next()}").Add($"element:{number:D12}"));
     }
 
-    private sealed record Kind(string Name, string What, string Command, Action<RespConnection, int> Fill);
+    private sealed record Kind(string Name, string What, Action<RespConnection, int> Fill);
 }
 
 /// <summary>What one item takes.</summary>

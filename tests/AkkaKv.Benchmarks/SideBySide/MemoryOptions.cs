@@ -5,7 +5,7 @@ internal sealed record MemoryOptions
 {
     public const string Usage =
         """
-        memory [--akkakv PATH] [--count N] [--kinds strings,hashes,zset,connections] [--connections 2000,5000] [--quick]
+        memory [--akkakv PATH] [--count N] [--kinds strings,expiring,hashes,zset,connections] [--connections 2000,5000] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --count N          keys, small hashes, elements of one sorted set (1000000)
           --kinds LIST       what to measure (all)
@@ -31,7 +31,7 @@ internal sealed record MemoryOptions
         {
             AkkaKvProgram = arguments.Text("--akkakv", SideBySideOptions.BuiltProgram),
             Count = arguments.Number("--count", quick ? 100_000 : 1_000_000),
-            Kinds = arguments.List("--kinds", ["strings", "hashes", "zset", "connections"]),
+            Kinds = arguments.Choices("--kinds", ["strings", "expiring", "hashes", "zset", "connections"]),
             Connections = arguments.Numbers("--connections", quick ? [1000] : [2000, 5000], max: 60_000),
         };
         arguments.End();

@@ -38,6 +38,8 @@ internal sealed class ServerProcess : IDisposable
 
     public int Port { get; }
 
+    public int Id => _process.Id;
+
     /// <summary>From the start of the process to its first PONG.</summary>
     public TimeSpan StartTime { get; private set; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Benchmarks.Failover;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Slots;
 
@@ -10,7 +11,6 @@ internal static class FleetProbe
 {
     private const int Keys = 20_000;
 
-    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(10);
     private static readonly string[] Roles = ["sentinel", "master", "router"];
 
     public static int Execute(ShardsOptions options)
@@ -25,22 +25,23 @@ internal static class FleetProbe
                 throw new InvalidOperationException($"{Keys} keys were written, and DBSIZE says {count}.");
         }
 
-        ShowRest(topology, options.Rounds);
+        ShowRest(topology, options);
         if (options.Nodes > 1)
             ShowFailovers(topology, options);
         return 0;
     }
 
-    private static void ShowRest(LocalProcesses topology, int rounds)
+    private static void ShowRest(LocalProcesses topology, ShardsOptions options)
     {
+        var rounds = options.Rounds;
         var shares = new List<double[]>();
 
         // As many rounds before, in which code is compiled for good.
-        Thread.Sleep(rounds * RoundTime);
+        Thread.Sleep(rounds * options.RoundTime);
         for (var round = 0; round < rounds; round++)
         {
             var (clock, before) = (Stopwatch.StartNew(), Seconds());
-            Thread.Sleep(RoundTime);
+            Thread.Sleep(options.RoundTime);
             var elapsed = clock.Elapsed.TotalSeconds;
             shares.Add([.. Seconds().Zip(before, (now, then) => (now - then) / elapsed)]);
         }
@@ -49,9 +50,13 @@ internal static class FleetProbe
         Console.WriteLine("| at rest | % of a core | resident, MB |");
         Console.WriteLine("|---|---|---|");
         foreach (var (index, role) in Roles.Index())
-            Console.WriteLine($"| a {role} | {100 * shares.Select(share => share[index]).Order().ElementAt(rounds / 2):F1} | {topology.Average(role, process => process.WorkingSet64) / (1 << 20):F0} |");
+            Console.WriteLine($"| a {role} | {Percent(index):F1} | {topology.Average(role, process => process.WorkingSet64) / (1 << 20):F0} |");
+        if (options.Shards == 100)
+            Goal.Sentinel.Record(Percent(Array.IndexOf(Roles, "sentinel")));
 
-        double[] Seconds() => [.. Roles.Select(role => topology.Average(role, process => process.TotalProcessorTime.TotalSeconds))];
+        double Percent(int role) => 100 * Estimate.Of(shares.Select(share => share[role])).Median;
+
+        double[] Seconds() => [.. Roles.Select(role => topology.Average(role, process => Processes.ProcessorTime(process).TotalSeconds))];
     }
 
     private static void ShowFailovers(LocalProcesses topology, ShardsOptions options)
@@ -64,11 +69,11 @@ internal static class FleetProbe
         for (var shard = 1; shard <= Math.Min(options.Rounds, options.Shards - 1); shard++)
         {
             using var own = WriterAt(shard);
-            Thread.Sleep(RoundTime / 2);
+            Thread.Sleep(options.RoundTime / 2);
             own.TakeLongestGap();
             other.TakeLongestGap();
             topology.KillMaster(shard);
-            Thread.Sleep(RoundTime / 2);
+            Thread.Sleep(options.RoundTime / 2);
             Console.WriteLine($"| the master of shard{shard + 1} | {own.TakeLongestGap().TotalMilliseconds:F0} | {other.TakeLongestGap().TotalMilliseconds:F0} | {other.Refused} |");
         }
 

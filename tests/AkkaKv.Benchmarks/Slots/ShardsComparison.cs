@@ -8,14 +8,16 @@ namespace AkkaKv.Benchmarks.Slots;
 /// </summary>
 internal static class ShardsComparison
 {
-    private const int KeysPerShard = 1_000_000;
+    /// <summary>The default, to which the requests of each row belong.</summary>
+    public const int KeysPerShard = 1_000_000;
+
     private const int RedisMastersMin = 3;
 
     private static readonly (string Test, int Pipeline, int Requests, Way Way)[] Rows =
     [
         ("SET", 16, 400_000, Way.Router), ("GET", 16, 400_000, Way.Router), ("SET", 1, 40_000, Way.Router), ("GET", 1, 40_000, Way.Router),
 
-        // With threads redis-benchmark looks four times a second whether it is done.
+        // With threads redis-benchmark looks four times a second whether it is done, so shorter runs leave these rows out.
         ("SET", 16, 1_200_000, Way.MastersByThreads), ("GET", 16, 1_200_000, Way.MastersByThreads), ("SET", 16, 1_200_000, Way.Masters), ("GET", 16, 1_200_000, Way.Masters),
     ];
 
@@ -36,16 +38,16 @@ internal static class ShardsComparison
             return 0;
         using var one = options.Start(1, options.BasePort);
         using var several = options.Start(options.Shards, options.BasePort + LocalProcesses.ShardOffset);
-        var hasRedis = options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");
+        var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
         using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
         Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         Console.WriteLine();
         Console.WriteLine($"| | one master | {options.Shards} shards | shards / one | Redis Cluster / redis-server |");
         Console.WriteLine("|---|---|---|---|---|");
-        var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, 1), BytesPerKey(several, options.Shards));
-        Console.WriteLine($"| bytes for each of a million keys at a master | {bytesOfOne:F1} | {bytesOfSeveral:F1} | {bytesOfSeveral / bytesOfOne:F2} | |");
-        foreach (var (name, pipeline, requests, way) in Rows)
+        var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, options.Keys), BytesPerKey(several, options.Keys * options.Shards));
+        Console.WriteLine($"| bytes for each of {options.Keys:N0} keys at a master | {bytesOfOne:F1} | {bytesOfSeveral:F1} | {bytesOfSeveral / bytesOfOne:F2} | |");
+        foreach (var (name, pipeline, requests, way) in Rows.Where(row => row.Way == Way.Router || options.Keys >= KeysPerShard))
         {
             var test = BenchmarkTest.Of(name);
             var (toOne, toSeveral, words) = way switch
@@ -65,7 +67,7 @@ internal static class ShardsComparison
 
             int PortOf(LocalProcesses topology) => way == Way.Router ? topology.RouterPort : topology.MasterPort(0);
 
-            double Rate(int port, BenchmarkTest of) => RedisBenchmark.Rate(port, of, pipeline, requests);
+            double Rate(int port, BenchmarkTest of) => RedisBenchmark.Rate(port, of, pipeline, (int)Math.Max(1000, (long)requests * options.Keys / KeysPerShard));
         }
 
         return 0;
@@ -73,12 +75,12 @@ internal static class ShardsComparison
 
     private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };
 
-    private static double BytesPerKey(LocalProcesses topology, int shards)
+    private static double BytesPerKey(LocalProcesses topology, int keys)
     {
         using var router = new RespConnection(topology.RouterPort);
-        router.FillNumbered(KeysPerShard * shards);
+        router.FillNumbered(keys);
         var bytes = router.InfoNumber("memory", "used_memory")!.Value;
         router.Call("FLUSHALL");
-        return (double)bytes / (KeysPerShard * shards);
+        return (double)bytes / keys;
     }
 }

@@ -1,0 +1,56 @@
+namespace AkkaKv.Benchmarks.Report;
+
+/// <summary>A row of the report's first table. The mode that measures it records the result in a file that the report names.</summary>
+/// <param name="What">The figure.</param>
+/// <param name="Limit">The value that still meets the goal.</param>
+/// <param name="IsMinimum">Whether more is better.</param>
+internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
+{
+    /// <summary>The environment variable with the file's path. Without it nothing is recorded.</summary>
+    public const string FileVariable = "BENCH_GOALS_FILE";
+
+    public static readonly Goal RequestTime = new("processor time per request without pipelining / best peer", 0.95);
+    public static readonly Goal RateAt16 = new("rate at -P 16 / best peer", 1.3, IsMinimum: true);
+    public static readonly Goal RateAt64 = new("rate at -P 64 / best peer", 1.5, IsMinimum: true);
+    public static readonly Goal RateOverGarnet = new("rate at -P 16 and 64 / Garnet", 1.2, IsMinimum: true);
+    public static readonly Goal BytesPerKey = new("resident bytes per key / best peer", 0.88);
+    public static readonly Goal EmptyNode = new("an empty node, resident MB", 50);
+    public static readonly Goal LocalProcessor = new("`akkakv local` at rest, % of a core", 6);
+    public static readonly Goal LocalMemory = new("`akkakv local` at rest, resident MB", 500);
+    public static readonly Goal Sentinel = new("a sentinel of a hundred shards, % of a core", 5);
+    public static readonly Goal QuorumWrite = new("one client's SET with a quorum, µs of processor time on three nodes", 120);
+    public static readonly Goal QuorumFailover = new("`kill -9` to the next acknowledged write with a quorum, median ms", 50);
+    public static readonly Goal AsynchronousFailover = new("the same with asynchronous replication", 50);
+    public static readonly Goal Pause = new("longest garbage-collector pause of a data node under load, ms", 5);
+
+    public static readonly Goal[] All =
+        [RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover, AsynchronousFailover, Pause];
+
+    private string RowStart => $"| {What} | {(IsMinimum ? "at least" : "at most")} {Limit} |";
+
+    /// <summary>This goal's row among the recorded ones.</summary>
+    public string RowIn(IEnumerable<string> recorded) =>
+        recorded.FirstOrDefault(row => row.StartsWith(RowStart, StringComparison.Ordinal)) ?? $"{RowStart} not measured | |";
+
+    public void Record(double value) => Write(Markdown.Number(value), IsMetBy(value) ? "yes" : "no");
+
+    /// <summary>Records a goal that each of several cases must meet.</summary>
+    public void Record(IEnumerable<(string Name, double Value)> cases)
+    {
+        var sorted = cases.Where(one => double.IsFinite(one.Value)).OrderBy(one => one.Value).ToArray();
+        if (sorted.Length == 0)
+            return;
+        var met = sorted.Count(one => IsMetBy(one.Value));
+        Write(
+            $"{sorted[0].Value:F2} ({sorted[0].Name}) to {sorted[^1].Value:F2} ({sorted[^1].Name})",
+            met == sorted.Length ? $"yes, in all {met} cases" : $"no; in {met} of {sorted.Length} cases");
+    }
+
+    private bool IsMetBy(double value) => IsMinimum ? value >= Limit : value <= Limit;
+
+    private void Write(string measured, string verdict)
+    {
+        if (Environment.GetEnvironmentVariable(FileVariable) is { } file)
+            File.AppendAllLines(file, [$"{RowStart} {measured} | {verdict} |"]);
+    }
+}

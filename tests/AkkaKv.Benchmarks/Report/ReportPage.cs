@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Report;
+
+/// <summary>The text of page.md with the sections measured so far. They are kept under a digest of the program and the setup, so a page never mixes two builds.</summary>
+internal sealed class ReportPage
+{
+    private readonly ReportOptions _options;
+    private readonly string _directory;
+
+    public ReportPage(ReportOptions options)
+    {
+        _options = options;
+        var program = Path.GetDirectoryName(options.AkkaKvProgram)!;
+        Setup =
+            $"""
+            - AkkaKv: commit {CommitOf(program)}, on {RuntimeInformation.FrameworkDescription}.
+            - Peers: {string.Join(", ", ((string[])[Peers.Redis, Peers.Valkey, Peers.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
+            - Machine: {Environment.ProcessorCount} processors ({ProcessorModel()}), which servers and clients share; Linux {Environment.OSVersion.Version.ToString(2)}.
+            """;
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        digest.AppendData(Encoding.UTF8.GetBytes($"{Setup}{options.IsSmoke}"));
+        foreach (var file in Directory.GetFiles(program, "akkakv*", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive }).Order())
+            digest.AppendData(File.ReadAllBytes(file));
+        _directory = Directory.CreateDirectory(Path.Combine(ReportOptions.KeptDirectory, Convert.ToHexStringLower(digest.GetCurrentHash())[..12])).FullName;
+    }
+
+    /// <summary>What is measured on which machine, as a Markdown list.</summary>
+    public string Setup { get; }
+
+    public SectionResult? Kept(Section section) => File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
+
+    /// <summary>Keeps a result, unless a failed one would replace a complete one.</summary>
+    public void Keep(Section section, SectionResult result)
+    {
+        if (result.IsComplete || Kept(section) is not { IsComplete: true })
+            File.WriteAllText(FileOf(section), JsonSerializer.Serialize(result));
+    }
+
+    public void Write()
+    {
+        using var template = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("page.md")!);
+        string[] goals = [.. Section.All.SelectMany(section => Kept(section)?.Goals ?? [])];
+        var page = new StringBuilder(template.ReadToEnd())
+            .Replace("{{setup}}", Setup + (_options.IsSmoke ? "\n- **A trial at tiny sizes: the figures mean nothing.**" : ""))
+            .Replace("{{goals}}", string.Join('\n', Goal.All.Select(goal => goal.RowIn(goals))));
+        foreach (var section in Section.All)
+            page.Replace("{{" + section.Name + "}}", TextOf(section));
+        File.WriteAllText(_options.Output, page.ToString());
+    }
+
+    /// <summary>The build stamps its commit into the version of each library; the working tree may have moved on since.</summary>
+    private static string CommitOf(string directory)
+    {
+        var assembly = Path.Combine(directory, "AkkaKv.Keyspace.dll");
+        return File.Exists(assembly) && FileVersionInfo.GetVersionInfo(assembly).ProductVersion?.Split('+') is [_, { Length: >= 8 } commit] ? commit[..8] : "unknown";
+    }
+
+    private static string VersionOf(string peer)
+    {
+        if (Peers.Find(peer) is null)
+            return $"{peer} (not installed)";
+        using var server = peer == Peers.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
+        return Peers.Describe(server);
+    }
+
+    private static string ProcessorModel() =>
+        File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[1].Trim()
+        ?? RuntimeInformation.ProcessArchitecture.ToString();
+
+    private string TextOf(Section section) => Kept(section) is { } result
+        ? $"`BENCH {result.Command}`{(result.IsComplete ? "" : " **did not finish.**")}\n\n{result.Output}".TrimEnd()
+        : $"`BENCH {section.Command(_options.IsSmoke)}` was not run on this commit.";
+
+    private string FileOf(Section section) => Path.Combine(_directory, $"{section.Name}.json");
+}
