@@ -85,13 +85,8 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
         work.Execute(turn);
         replicas.FullSyncs.Cron();
         turn.End();
-        if (replicas.Roster.Views(_machine.Clock.MonotonicMs).Any(replica => replica.State != ReplicaState.Online))
-            return;
-
-        // What the start has left takes 2 ms to go through now, and took up to 8 under load. After two times it is old, and the collections that come pass over it.
-        GC.Collect(1);
-        GC.Collect(1);
-        Context.Stop(Self);
+        if (replicas.Roster.Views(_machine.Clock.MonotonicMs).All(replica => replica.State == ReplicaState.Online))
+            Context.Stop(Self);
     }
 
     private static ClientSession Connect(KeyspaceTurn turn) => turn.Engine.Connect(new AbsentReplica(), "", "", turn.NowMs);
