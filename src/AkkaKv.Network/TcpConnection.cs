@@ -360,12 +360,16 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
     private bool TakeReceived(int received)
     {
-        if (received <= 0)
+        if (received == 0)
         {
-            if (received == 0)
-                OnEndOfInput();
-            else
-                Close();
+            // Otherwise each connection would leave a receive buffer to the garbage collector.
+            ReleaseInput();
+            OnEndOfInput();
+            return false;
+        }
+        if (received < 0)
+        {
+            Close();
             return false;
         }
         _traffic.AddReceived(received);

@@ -1,16 +1,15 @@
 using System.Numerics;
-using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// Large arrays for requests and replies on their way. The first touch of fresh memory is what costs most about a large value, in a virtual machine ten times as much as copying it; so arrays are kept
+/// Large arrays for requests, replies and the replication stream. The first touch of fresh memory is what costs most about a large value, in a virtual machine ten times as much as copying it; so arrays are kept
 /// for the next one. What nobody has needed for a second goes back to the operating system at once: the garbage collector would do it when it runs next, which is seldom, because data lie outside of
 /// its heap.
 /// </summary>
 public static class LargeArrays
 {
-    /// <summary>Below this length it is not worth a call of the system's.</summary>
+    /// <summary>The shortest array that <see cref="Take"/> returns.</summary>
     private const int LengthMin = 64 * 1024;
 
     /// <summary>Longer ones are not kept.</summary>
@@ -22,10 +21,6 @@ public static class LargeArrays
     /// <summary>Lengths are a power of two and none to three quarters of it.</summary>
     private const int StepsPerPower = 4;
 
-    /// <summary>MADV_DONTNEED: the pages are zero when they are touched next.</summary>
-    private const int DontNeed = 4;
-
-    private static readonly bool IsSupported = OperatingSystem.IsLinux();
     private static readonly Lock Gate = new();
     private static readonly Dictionary<int, Shelf> Shelves = [];
     private static readonly Timer Tidying = new(static _ => Tidy());
@@ -33,68 +28,46 @@ public static class LargeArrays
     private static long _kept;
 
     /// <summary>An array of at least that length, with any content. Its address never changes.</summary>
-    public static byte[] Take(int length)
+    public static byte[] Take(int length) => TakeExactly(RoundUp(length));
+
+    /// <summary>Gives back an array from <see cref="Take"/>. Nobody reads or writes its content any more, which is lost. Other arrays are left to the collector.</summary>
+    public static void Release(byte[] array)
     {
-        int rounded = RoundUp(length);
+        if (array.Length == RoundUp(array.Length))
+        {
+            Return(array);
+        }
+    }
+
+    /// <summary>For a pool of smaller arrays of one length, when it is empty.</summary>
+    internal static byte[] TakeExactly(int length)
+    {
         lock (Gate)
         {
-            if (rounded <= KeptLengthMax && Shelves.TryGetValue(rounded, out Shelf? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
+            if (Shelves.TryGetValue(length, out Shelf? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
             {
                 shelf.Least = Math.Min(shelf.Least, shelf.Arrays.Count);
-                _kept -= rounded;
+                _kept -= length;
                 return kept;
             }
         }
 
-        return GC.AllocateUninitializedArray<byte>(rounded, pinned: true);
+        return EmptiedArrays.Take(length) ?? GC.AllocateUninitializedArray<byte>(length, pinned: true);
     }
 
-    /// <summary>Nobody reads or writes the array's content any more, which is lost. Small ones are left to the collector.</summary>
-    public static void Release(byte[] array)
+    /// <summary>Gives back an array from <see cref="TakeExactly"/>.</summary>
+    internal static void Return(byte[] array)
     {
-        if (array.Length < LengthMin)
+        lock (Gate)
         {
-            return;
-        }
-
-        if (array.Length <= KeptLengthMax && array.Length == RoundUp(array.Length))
-        {
-            lock (Gate)
+            if (array.Length <= KeptLengthMax && _kept + array.Length <= KeptMax)
             {
-                if (_kept + array.Length <= KeptMax)
-                {
-                    Keep(array);
-                    return;
-                }
+                Keep(array);
+                return;
             }
         }
 
-        // On another thread: the system may take milliseconds for it.
-        if (IsSupported)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(static dropped => ReleaseNow(dropped), array, preferLocal: false);
-        }
-    }
-
-    /// <summary>Gives the memory behind an array that is not used any more back to the system, on this thread.</summary>
-    internal static void ReleaseNow(byte[] array)
-    {
-        // The collector keeps its notes on the array before the first byte, and the next object begins behind the last: only whole pages between them are given back.
-        var handle = GCHandle.Alloc(array, GCHandleType.Pinned);
-        try
-        {
-            long page = Environment.SystemPageSize;
-            long start = handle.AddrOfPinnedObject();
-            long firstPage = (start + page - 1) / page * page;
-            long length = ((start + array.Length) / page * page) - firstPage;
-
-            // Where it is refused, as for memory that is locked, the collector does it in time.
-            _ = Advise((nint)firstPage, (nuint)length, DontNeed);
-        }
-        finally
-        {
-            handle.Free();
-        }
+        ThreadPool.UnsafeQueueUserWorkItem(EmptiedArrays.Add, array, preferLocal: false);
     }
 
     private static int RoundUp(int length)
@@ -151,14 +124,8 @@ public static class LargeArrays
             }
         }
 
-        if (IsSupported)
-        {
-            surplus.ForEach(ReleaseNow);
-        }
+        surplus.ForEach(EmptiedArrays.Add);
     }
-
-    [DllImport("libc", EntryPoint = "madvise")]
-    private static extern int Advise(nint address, nuint length, int advice);
 
     /// <summary>Kept arrays of one length.</summary>
     private sealed class Shelf

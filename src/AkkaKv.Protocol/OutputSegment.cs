@@ -69,7 +69,7 @@ internal static class OutputSegmentPool
             }
         }
 
-        return OutputSegment.OfSize(SegmentSize);
+        return new OutputSegment(LargeArrays.TakeExactly(SegmentSize));
     }
 
     public static void Return(OutputSegment segment)
@@ -89,7 +89,11 @@ internal static class OutputSegmentPool
                 segment.Next = _free;
                 _free = segment;
                 _count++;
+                return;
             }
         }
+
+        // As garbage it would stay resident until the next full collection, which may never come.
+        LargeArrays.Return(segment.Bytes);
     }
 }

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Replication;
 
 /// <summary>
@@ -9,7 +11,7 @@ internal sealed class ReplicationBlock
     private int _length;
     private ReplicationBlock? _next;
 
-    public ReplicationBlock(int size) => Bytes = GC.AllocateUninitializedArray<byte>(size, pinned: true);
+    public ReplicationBlock(int size) => Bytes = LargeArrays.Take(size);
 
     /// <summary>Pinned, so that a send needs not pin it each time.</summary>
     public byte[] Bytes { get; }
@@ -33,4 +35,11 @@ internal sealed class ReplicationBlock
 
     /// <summary>The replication offset of the last byte in this block.</summary>
     public long End => Start + Length;
+
+    /// <summary>Gives the memory back. The link is cut, so that a forgotten reference to this block does not keep all later ones alive.</summary>
+    public void Release()
+    {
+        Next = null;
+        LargeArrays.Release(Bytes);
+    }
 }

@@ -1,5 +1,3 @@
-using AkkaKv.Protocol;
-
 namespace AkkaKv.Replication;
 
 /// <summary>
@@ -33,6 +31,9 @@ public sealed class ReplicationBuffer
     private int _blockCount;
     private int _overrunCount;
     private long _sizeMax = DefaultSizeMax;
+
+    /// <summary>How many blocks from the head on a reader that was cut off can still reach.</summary>
+    private int _reachableCount;
 
     /// <summary>The history to keep at least, in bytes (repl-backlog-size). Taking it down frees memory at once.</summary>
     public long SizeMax
@@ -129,8 +130,9 @@ public sealed class ReplicationBuffer
     private void ReleaseLeft()
     {
         foreach (var block in _left)
-            LargeArrays.Release(block.Bytes);
+            block.Release();
         _left.Clear();
+        _reachableCount = 0;
     }
 
     private void AddBlock()
@@ -174,9 +176,10 @@ public sealed class ReplicationBuffer
 
     private void CutOff(int index)
     {
-        _cursors[index].CutOff();
+        _cursors[index].CutOff(_tail!);
         _cursors.RemoveAt(index);
         _overrunCount++;
+        _reachableCount = _blockCount;
     }
 
     private void DropHead()
@@ -186,16 +189,17 @@ public sealed class ReplicationBuffer
         _blockCount--;
 
         // A reader that was cut off may not have noticed and still be sending from this block or walking from it to the next ones:
-        // until it has let go, dropped blocks are left alone instead of being written over.
-        if (_overrunCount > 0)
+        // until it has let go, the blocks that it can reach are left alone instead of being written over.
+        if (_reachableCount > 0)
         {
+            _reachableCount--;
             _left.Add(block);
             return;
         }
 
         if (_freeCount >= FreeBlocksMax)
         {
-            LargeArrays.Release(block.Bytes);
+            block.Release();
             return;
         }
 

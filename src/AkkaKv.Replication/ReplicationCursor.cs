@@ -10,8 +10,10 @@ public sealed class ReplicationCursor
     private int _inBlock;
     private long _offset;
     private long _heldStart;
-    private bool _isOverrun;
     private bool _isReleased;
+
+    /// <summary>The newest block at the time when it was cut off. Later ones are reused without regard to this reader.</summary>
+    private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
     {
@@ -29,7 +31,7 @@ public sealed class ReplicationCursor
     public long LagMax { get; set; }
 
     /// <summary>True once it was behind by more than its limit: what it needs next is no longer kept, the link must be closed.</summary>
-    public bool IsOverrun => Volatile.Read(ref _isOverrun);
+    public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
     /// <summary>Blocks from this start on must not be written over: the reader may be looking at them.</summary>
     internal long HeldStart => Volatile.Read(ref _heldStart);
@@ -38,7 +40,7 @@ public sealed class ReplicationCursor
     public long CountUnread()
     {
         var last = _block;
-        while (last.Next is { } next)
+        while (After(last) is { } next)
             last = next;
         return last.End - _offset;
     }
@@ -58,7 +60,7 @@ public sealed class ReplicationCursor
         var from = _inBlock;
         for (ReplicationBlock? block = _block, next; block is not null && total < bytesMax; block = next)
         {
-            next = block.Next;
+            next = After(block);
             var length = Math.Min(block.Length - from, bytesMax - total);
             if (length > 0)
                 segments.Add(new ArraySegment<byte>(block.Bytes, from, length));
@@ -97,14 +99,17 @@ public sealed class ReplicationCursor
         Volatile.Write(ref _heldStart, other._heldStart);
     }
 
-    internal void CutOff() => Volatile.Write(ref _isOverrun, true);
+    internal void CutOff(ReplicationBlock newest) => Volatile.Write(ref _lastBlock, newest);
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
+
+    /// <summary>The link is read first: a reader that sees a block that was added after the cut also sees the cut.</summary>
+    private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()
     {
         // The link is read before the length: a block that has a successor has its final length.
-        while (_block.Next is { } next && _inBlock == _block.Length)
+        while (After(_block) is { } next && _inBlock == _block.Length)
         {
             _block = next;
             _inBlock = 0;

@@ -1,4 +1,5 @@
 using AkkaKv.Protocol;
+using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Protocol;
 
@@ -29,10 +30,58 @@ public sealed class LargeArraysTests
     }
 
     [Fact]
+    public void An_array_too_long_to_be_kept_is_emptied_and_handed_out_again_once()
+    {
+        byte[] array = LargeArrays.Take(5 * Length);
+        LargeArrays.Release(array);
+
+        Assert.True(SpinWait.SpinUntil(() => LargeArrays.Take(array.Length) == array, TimeSpan.FromSeconds(10)));
+        Assert.NotSame(array, LargeArrays.Take(array.Length));
+    }
+
+    [Fact]
+    public void The_stream_for_a_reader_that_falls_behind_again_and_again_reuses_its_blocks()
+    {
+        var buffer = new ReplicationBuffer { SizeMax = 1 };
+        buffer.Start(0);
+        var (cursor, burst) = (buffer.OpenCursor(0, 0), new byte[2 * Length]);
+
+        AssertReuses(() =>
+        {
+            buffer.Append(burst);
+            cursor.Advance(burst.Length);
+            buffer.Trim();
+        });
+    }
+
+    [Fact]
+    public void Output_beyond_what_its_pool_keeps_is_reused()
+    {
+        var (output, piece) = (new OutputBuffer(), new byte[4096]);
+
+        AssertReuses(() =>
+        {
+            while (output.Length < 18 * Length)
+                output.Write(piece);
+            output.Clear();
+        });
+    }
+
+    [Fact]
     public void Small_arrays_are_left_alone()
     {
         byte[] small = [.. Enumerable.Repeat((byte)1, 16 * 1024)];
         LargeArrays.Release(small);
         Assert.Equal(1, small[^1]);
     }
+
+    /// <summary>If other tests have filled the pool, arrays come back by way of another thread, so the second round may be too early.</summary>
+    private static void AssertReuses(Action round) => Assert.True(SpinWait.SpinUntil(
+        () =>
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            round();
+            return GC.GetAllocatedBytesForCurrentThread() - before < Length / 4;
+        },
+        TimeSpan.FromSeconds(10)));
 }

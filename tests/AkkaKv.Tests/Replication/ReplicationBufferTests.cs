@@ -148,6 +148,38 @@ public sealed class ReplicationBufferTests
     }
 
     [Fact]
+    public void A_cut_off_reader_reads_intact_bytes_up_to_the_cut_and_nothing_later()
+    {
+        var buffer = Started(0);
+        buffer.SizeMax = 1;
+        var cursor = buffer.OpenCursor(0, 3 * Block);
+        var stream = new byte[40 * Block];
+        new Random(1).NextBytes(stream);
+        buffer.Append(stream);
+
+        Assert.Equal(5 * Block, cursor.CountUnread());
+        Assert.Equal(5 * Block, cursor.Peek([], stream.Length));
+        Assert.True(stream.AsSpan(0, 5 * Block).SequenceEqual(Drain(cursor)));
+    }
+
+    [Fact]
+    public void The_stream_takes_no_more_memory_while_a_cut_off_reader_has_not_let_go()
+    {
+        var buffer = Started(0);
+        buffer.SizeMax = 1;
+        buffer.OpenCursor(0, 1);
+        var (fast, piece, arrays) = (buffer.OpenCursor(0, 0), Pattern(Block), new HashSet<ReadOnlyMemory<byte>>());
+        for (var round = 0; round < 100; round++)
+        {
+            buffer.Append(piece);
+            arrays.Add(fast.Peek());
+            fast.Advance(Block);
+        }
+
+        Assert.InRange(arrays.Count, 1, 8);
+    }
+
+    [Fact]
     public void Dropping_the_history_cuts_off_its_readers()
     {
         var buffer = Started(0);
