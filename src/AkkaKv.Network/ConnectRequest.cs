@@ -19,4 +19,7 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// Asks that the threads of accepted sockets serve this one too, which is faster, but blocks a thread while connecting. It has an effect only for an address, without TLS or other options.
     /// </summary>
     public bool SharesAcceptedThreads { get; init; }
+
+    /// <summary>The same for a rare connection that is worth a thread of its own while it is made. It also works with names and a <see cref="Source"/>.</summary>
+    public bool IsLongLived { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Network;
 
@@ -43,12 +44,12 @@ public static class Connector
     }
 
     /// <summary>Without TLS. A caller's own bound holds for the look-up and all addresses together, and in the place of <see cref="Timeout"/>.</summary>
-    public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null)
+    public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
         var addresses = await KnownAddresses.Shared.FindAsync(host, deadline).ConfigureAwait(false);
         try
         {
-            return await ConnectToAnyAsync(addresses, port, deadline, source).ConfigureAwait(false);
+            return await ConnectToAnyAsync(addresses, port, deadline, source, isUnwatched).ConfigureAwait(false);
         }
         catch (SocketException e)
         {
@@ -59,7 +60,7 @@ public static class Connector
     }
 
     /// <summary>The first of the addresses that answers.</summary>
-    internal static async Task<Socket> ConnectToAnyAsync(IPAddress[] addresses, int port, CancellationToken deadline, IPAddress? source = null)
+    internal static async Task<Socket> ConnectToAnyAsync(IPAddress[] addresses, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
         var attempts = new List<Task<Socket>>();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(deadline);
@@ -67,7 +68,7 @@ public static class Connector
         for (var next = 0; next < addresses.Length || attempts.Count > 0;)
         {
             if (next < addresses.Length)
-                attempts.Add(ConnectToAsync(new IPEndPoint(addresses[next++], port), source, deadline, over.Token));
+                attempts.Add(ConnectToAsync(new IPEndPoint(addresses[next++], port), source, isUnwatched, deadline, over.Token));
             var ended = next < addresses.Length ? await FirstOfAsync(attempts).ConfigureAwait(false) : await Task.WhenAny(attempts).ConfigureAwait(false);
             if (ended is null)
                 continue;
@@ -120,7 +121,7 @@ public static class Connector
         return ended ? await first.ConfigureAwait(false) : null;
     }
 
-    private static async Task<Socket> ConnectToAsync(IPEndPoint endPoint, IPAddress? source, CancellationToken callersDeadline, CancellationToken over)
+    private static async Task<Socket> ConnectToAsync(IPEndPoint endPoint, IPAddress? source, bool isUnwatched, CancellationToken callersDeadline, CancellationToken over)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(over);
         if (!callersDeadline.CanBeCanceled)
@@ -131,7 +132,10 @@ public static class Connector
             socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             if (source?.AddressFamily == endPoint.AddressFamily)
                 TryBind(socket, source);
-            await socket.ConnectAsync(endPoint, deadline.Token).ConfigureAwait(false);
+            if (isUnwatched)
+                await ConnectOnThreadAsync(socket, endPoint).WaitAsync(deadline.Token).ConfigureAwait(false);
+            else
+                await socket.ConnectAsync(endPoint, deadline.Token).ConfigureAwait(false);
             return socket;
         }
         catch (OperationCanceledException)
@@ -144,6 +148,28 @@ public static class Connector
             socket?.Dispose();
             throw;
         }
+    }
+
+    /// <summary>After a blocking call .NET does not watch the socket, so our own threads can. Disposing of the socket ends the call.</summary>
+    private static Task ConnectOnThreadAsync(Socket socket, IPEndPoint endPoint)
+    {
+        var done = new TaskCompletionSource();
+        SystemWorkers.Instance.RunLong("akkakv connect", () =>
+        {
+            try
+            {
+                socket.Connect(endPoint);
+                done.SetResult();
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                done.SetException(e);
+
+                // After a timeout nothing else observes it.
+                _ = done.Task.Exception;
+            }
+        });
+        return done.Task;
     }
 
     /// <summary>As in Redis, a link from another address is better than none.</summary>

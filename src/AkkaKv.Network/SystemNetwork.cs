@@ -69,6 +69,8 @@ public sealed class SystemNetwork : INetwork
             {
                 { Timeout: { } timeout } => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
                 { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) => ConnectBlocking(new IPEndPoint(address, request.Port)),
+                { IsLongLived: true, Tls: null } => SystemSocket.Unwatched(
+                    await Connector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true).ConfigureAwait(false)),
                 _ => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
             });
         }

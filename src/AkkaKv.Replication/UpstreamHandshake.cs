@@ -68,9 +68,21 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     }
 
     /// <summary>Everything up to <paramref name="offset"/> is applied, and everything up to <paramref name="fsyncedOffset"/> is on the disk; null: there is no append-only file.</summary>
-    public static ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null) => fsyncedOffset is { } fsynced
-        ? Encode("REPLCONF", "ACK", $"{offset}", "FACK", $"{fsynced}")
-        : Encode("REPLCONF", "ACK", $"{offset}");
+    public static ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
+    {
+        var output = new ArrayBufferWriter<byte>(128);
+        RequestWriter.WriteHeader(output, fsyncedOffset is null ? 3 : 5);
+        RequestWriter.WriteArgument(output, "REPLCONF"u8);
+        RequestWriter.WriteArgument(output, "ACK"u8);
+        RequestWriter.WriteArgument(output, offset);
+        if (fsyncedOffset is { } fsynced)
+        {
+            RequestWriter.WriteArgument(output, "FACK"u8);
+            RequestWriter.WriteArgument(output, fsynced);
+        }
+
+        return output.WrittenMemory;
+    }
 
     /// <summary>Why the answer to PING forbids going on, or null. A demand for a password is no obstacle yet, it is about to come.</summary>
     public static string? RefusesPing(string line)

@@ -25,9 +25,6 @@ internal abstract class LinkActor : HandlerActor, IWithTimers, ILinkActor
     public void StartTimer(object message, TimeSpan delay) => Timers.StartSingleTimer(TimerKey, message, delay);
 
     /// <inheritdoc/>
-    public void CancelTimer() => Timers.Cancel(TimerKey);
-
-    /// <inheritdoc/>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "It changes no state, so a simulation cannot observe it.")]
     public void YieldProcessor() => Thread.Yield();
 }

@@ -12,7 +12,8 @@ internal sealed class ReplicationActors(IActorContext parent) : IReplicationActo
     public IMailbox Keyspace { get; } = parent.Self.AsMailbox();
 
     /// <inheritdoc/>
-    public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore) => parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)), "upstream").AsMailbox();
+    public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore) =>
+        parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "upstream").AsMailbox();
 
     /// <inheritdoc/>
     public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) => new Child(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));

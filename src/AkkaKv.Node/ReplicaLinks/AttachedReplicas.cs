@@ -202,9 +202,13 @@ internal sealed class AttachedReplicas
     {
         if (!_replicas.TryGetValue(session.Id, out var replica))
             return;
-        Roster.Acknowledge(session.Id, offset, Now);
+        var now = Now;
+        Roster.Acknowledge(session.Id, offset, now);
         _quorum?.Acknowledged(session.Id, offset);
-        replica.Actor.Post(new ReplicaMessage.Acked(offset));
+        if (replica.Feed.Streamer is null)
+            replica.Actor.Post(new ReplicaMessage.Acked(offset));
+        else
+            replica.Feed.NoteAck(now);
     }
 
     /// <summary>REPLCONF ACK … FACK.</summary>
@@ -270,8 +274,12 @@ internal sealed class AttachedReplicas
     {
         foreach (var replica in _replicas.Values)
         {
-            if (replica.Feed.Session.Handshake.IsObserver == observers && replica.Feed.TryWake())
-                replica.Actor.Post(ReplicaMessage.Wake.Instance);
+            if (replica.Feed.Session.Handshake.IsObserver != observers)
+                continue;
+            if (replica.Feed.Session.Handshake.Member is null)
+                replica.Wake();
+            else
+                replica.SendSoon(_context.Machine.Network, _history.Offset);
         }
     }
 

@@ -12,9 +12,6 @@ internal interface ILinkActor
     /// <summary>Delivers a message to the core after a delay. There is one timer, so this cancels the previous one.</summary>
     void StartTimer(object message, TimeSpan delay);
 
-    /// <summary>Cancels the timer.</summary>
-    void CancelTimer();
-
     /// <summary>Lets the operating system run another thread first, if one is ready.</summary>
     void YieldProcessor();
 }

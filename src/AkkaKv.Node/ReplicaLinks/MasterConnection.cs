@@ -7,17 +7,25 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// The replica's socket to its master. Whatever comes is left in the receive buffer and announced to the actor of the link; it says when
 /// to go on. So there is always one owner of the buffer.
 /// </summary>
+/// <remarks>
+/// The actor runs on the thread that posts to it, and the keyspace with it. That may be a thread that serves clients, but only for the stream: a snapshot is loaded by a worker.
+/// Other socket threads carry the cluster's messages, and must not wait for a long command.
+/// </remarks>
 internal sealed class MasterConnection : TcpConnection
 {
     private readonly IMailbox _owner;
-    private readonly UpstreamMessage.Received _received;
+    private readonly Machine _machine;
+    private readonly Action _announce;
     private readonly RequestParser _parser = new();
+    private bool _isStreaming;
+    private int _isResuming;
 
-    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IMailbox owner)
+    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IMailbox owner, Machine machine)
         : base(connected, traffic)
     {
-        _owner = owner;
-        _received = new UpstreamMessage.Received(this);
+        (_owner, _machine) = (owner, machine);
+        var received = new UpstreamMessage.Received(this);
+        _announce = () => owner.Post(received);
     }
 
     /// <summary>The commands found by <see cref="ParseCommands"/>.</summary>
@@ -39,15 +47,25 @@ internal sealed class MasterConnection : TcpConnection
     }
 
     /// <summary>Receives more; <see cref="UpstreamMessage.Received"/> will tell.</summary>
-    public void Resume() => ContinueReceiving();
+    public void Resume(bool isStreaming)
+    {
+        _isStreaming = isStreaming;
+        Volatile.Write(ref _isResuming, 1);
+        ContinueReceiving();
+
+        // Input that has come meanwhile needs no other thread.
+        if (Interlocked.Exchange(ref _isResuming, 0) == 0)
+            _announce();
+    }
 
     /// <inheritdoc/>
     protected override bool OnInput()
     {
-        _owner.Post(_received);
+        if (Interlocked.Exchange(ref _isResuming, 0) == 0 && !(_isStreaming && _machine.Network.TryAtEndOfRound(_announce)))
+            _machine.Workers.Run(_announce);
         return false;
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _owner.Post(new UpstreamMessage.Closed(this));
+    protected override void OnClosed() => _machine.Workers.Run(() => _owner.Post(new UpstreamMessage.Closed(this)));
 }

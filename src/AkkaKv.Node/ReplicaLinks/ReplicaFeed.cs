@@ -12,6 +12,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 internal sealed class ReplicaFeed(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
     private int _isAwake;
+    private long _ackedAtMs = long.MinValue;
+    private volatile ReplicaFeeder? _streamer;
 
     /// <summary>The number of the replica's client session.</summary>
     public long Number { get; } = number;
@@ -31,6 +33,19 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 
     /// <summary>Forty random characters that end the snapshot.</summary>
     public string EndMark { get; } = endMark;
+
+    /// <summary>The feeder, once it has begun to send the stream; null before.</summary>
+    public ReplicaFeeder? Streamer
+    {
+        get => _streamer;
+        set => _streamer = value;
+    }
+
+    /// <summary>While the stream flows, a confirmation only tells the actor that the replica is alive. That can wait for its next tick.</summary>
+    public void NoteAck(long nowMs) => Volatile.Write(ref _ackedAtMs, nowMs);
+
+    /// <summary>The time of the last <see cref="NoteAck"/>; null if there was none since the last call.</summary>
+    public long? TakeAck() => Interlocked.Exchange(ref _ackedAtMs, long.MinValue) is var atMs and not long.MinValue ? atMs : null;
 
     /// <summary>Other rules hold from now on.</summary>
     public void Change(ReplicaSettings settings)
@@ -60,6 +75,3 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 /// <param name="Offset">How much of it the replica has.</param>
 /// <param name="IsTakeover">The replica has handed its role to this node, and would take it back after an error.</param>
 internal sealed record WaitingSync(ReplicationId Asked, long Offset, bool IsTakeover);
-
-/// <summary>A replica and the actor that feeds it.</summary>
-internal sealed record AttachedReplica(ReplicaFeed Feed, IReplicaMailbox Actor);

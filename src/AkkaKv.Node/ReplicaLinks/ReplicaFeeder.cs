@@ -17,6 +17,8 @@ internal sealed class ReplicaFeeder
     /// <summary>Unsent bytes from which on no more of the snapshot is asked for until the network has taken them.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
+    /// <summary>Keeps <see cref="TrySendHere"/> out while the actor is at work.</summary>
+    private readonly Lock _gate = new();
     private readonly Machine _machine;
     private readonly ReplicaFeed _feed;
     private readonly string _directory;
@@ -56,15 +58,36 @@ internal sealed class ReplicaFeeder
     /// <summary>The actor has stopped.</summary>
     public void Stop()
     {
+        lock (_gate)
+            _streams = false;
         _feed.Connection.Drained -= PostDrained;
         _feed.Connection.Close();
         _spool?.Dispose();
         _keyspace.Post(new ReplicaWork.Stopped(_replicas, _feed));
     }
 
+    /// <summary>Sends the rest of the stream on the calling thread. Returns false if that is more than <paramref name="bytesMax"/>, or needs the actor for another reason.</summary>
+    public bool TrySendHere(int bytesMax)
+    {
+        if (!_gate.TryEnter())
+            return false;
+        try
+        {
+            if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0 || cursor.CountUnread() > bytesMax)
+                return false;
+            SendPiece(cursor);
+            return true;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <summary>Handles a message of the actor.</summary>
     public void Handle(ReplicaMessage message)
     {
+        using var held = _gate.EnterScope();
         switch (message)
         {
             case ReplicaMessage.Wake:
@@ -210,6 +233,8 @@ internal sealed class ReplicaFeeder
 
     private void OnTick()
     {
+        if (_feed.TakeAck() is { } ackedAtMs)
+            _feed.Session.Step(ackedAtMs, ReplicaInput.Alive.Instance, []);
         var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
         if (_sendsSnapshot && taken > _takenBefore)
             Step(ReplicaInput.Progressed.Instance);
@@ -249,6 +274,7 @@ internal sealed class ReplicaFeeder
                 break;
             case ReplicaEffect.StartStream:
                 _streams = true;
+                _feed.Streamer = this;
                 Pump();
                 break;
             case ReplicaEffect.StateChanged changed:
@@ -285,15 +311,8 @@ internal sealed class ReplicaFeeder
                 return;
             }
 
-            _segments.Clear();
-            var length = cursor.Peek(_segments, PieceMax);
-            if (length == 0)
+            if (!SendPiece(cursor))
                 return;
-            foreach (var segment in _segments)
-                _output.Write(segment.AsSpan(0, _screen?.Pass(segment) ?? segment.Count));
-            cursor.Advance((int)_output.Length);
-            if (!_output.IsEmpty)
-                _feed.Send(_output);
             if (_screen?.Obstacle is { } obstacle)
             {
                 _keyspace.Post(new ReplicaWork.Obstructed(_replicas, _feed, obstacle, cursor.Offset));
@@ -301,6 +320,20 @@ internal sealed class ReplicaFeeder
                 return;
             }
         }
+    }
+
+    /// <summary>Returns false at the end of the stream.</summary>
+    private bool SendPiece(ReplicationCursor cursor)
+    {
+        _segments.Clear();
+        if (cursor.Peek(_segments, PieceMax) == 0)
+            return false;
+        foreach (var segment in _segments)
+            _output.Write(segment.AsSpan(0, _screen?.Pass(segment) ?? segment.Count));
+        cursor.Advance((int)_output.Length);
+        if (!_output.IsEmpty)
+            _feed.Send(_output);
+        return true;
     }
 
     /// <summary>True if the network still has something to take; then <see cref="ReplicaMessage.Drained"/> will come.</summary>

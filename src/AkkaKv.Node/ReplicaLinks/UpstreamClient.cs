@@ -137,7 +137,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
             return;
         }
 
-        _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox);
+        _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox, _machine);
         _commands = new AppliedCommands(master, _generation, _connection);
         Step(UpstreamInput.Connected.Instance);
         _isReceiving = _connection is not null;
@@ -166,7 +166,8 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
 
     private void OnAdopted(UpstreamMessage.Adopted adopted)
     {
-        adopted.Old.Dispose();
+        // This may be a thread that serves clients.
+        _machine.Workers.Run(adopted.Old.Dispose);
         if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
             return;
         Step(UpstreamInput.LoadCompleted.Instance);
@@ -206,7 +207,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         if (_isReceiving)
             return;
         _isReceiving = true;
-        connection.Resume();
+        connection.Resume(_link?.State == UpstreamState.Streaming);
     }
 
     /// <summary>Tells the keyspace the complete commands; false if there is none yet, or the stream is damaged.</summary>
@@ -303,8 +304,8 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     private void Connect(string host, int port)
     {
         var attempt = ++_attempt;
-        var request = new ConnectRequest(host, port, access.OutgoingTls) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null };
-        _connects.Connect(request, result => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? "")));
+        var request = new ConnectRequest(host, port, access.OutgoingTls) { Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null, IsLongLived = true };
+        _connects.Connect(request, result => _machine.Workers.Run(() => actor.Mailbox.Post(new UpstreamMessage.ConnectEnded(attempt, result.Socket, result.Error?.Message ?? ""))));
     }
 
     private void Disconnect()
@@ -334,16 +335,14 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         return true;
     }
 
+    /// <summary>Each confirmation puts the deadline off. A timer that comes too early costs less than a new one each time.</summary>
     private void ArmTimer()
     {
         var deadline = _link!.NextDeadline;
-        if (deadline == _timerAt)
+        if (deadline >= _timerAt)
             return;
         _timerAt = deadline;
-        if (deadline == long.MaxValue)
-            actor.CancelTimer();
-        else
-            actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
+        actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
     }
 
     /// <summary>Lets INFO see how the link is; while bytes pour in, only now and then.</summary>

@@ -239,6 +239,8 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// </summary>
     private List<string>? NextMembers()
     {
+        if (AreMembersAsDeclared())
+            return null;
         foreach (var name in declared)
         {
             if (!IsMember(name) && (name == standing.Name || ConfirmedBy(name) >= _markedAt))
@@ -252,6 +254,17 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         }
 
         return null;
+    }
+
+    private bool AreMembersAsDeclared()
+    {
+        for (var index = 0; index < declared.Count; index++)
+        {
+            if (!IsMember(declared[index]))
+                return false;
+        }
+
+        return declared.Count == Members.Count;
     }
 
     /// <summary>The mark is in the stream, which now ends at this offset.</summary>
@@ -333,9 +346,11 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
 
     private bool IsMember(string name)
     {
-        foreach (var member in Members)
+        // Every turn asks, and an enumerator would be allocated.
+        var members = Members;
+        for (var index = 0; index < members.Count; index++)
         {
-            if (member == name)
+            if (members[index] == name)
                 return true;
         }
 

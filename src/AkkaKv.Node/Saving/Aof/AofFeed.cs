@@ -140,7 +140,8 @@ internal sealed class AofFeed
             _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
         }
 
-        if (!_atRoundEnd.Takes(stream))
+        // A replica goes on with the stream while its disk is at work.
+        if (_host.Engine.Replication.IsReplica || !_atRoundEnd.Takes(stream))
             stream.EndTurn();
 
         // The writer reports an error only once, and it may have failed since the turn began.

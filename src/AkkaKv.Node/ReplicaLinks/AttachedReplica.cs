@@ -1,0 +1,46 @@
+using AkkaKv.Network;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
+internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
+{
+    /// <summary>Sending this much takes about as long as waking the actor's thread. More is sent beside the socket thread, which goes on with its clients.</summary>
+    private const int SentHereBytesMax = 16 * 1024;
+
+    private Action? _send;
+    private int _isSendPlanned;
+
+    public ReplicaFeed Feed => feed;
+
+    public IReplicaMailbox Actor => actor;
+
+    /// <summary>Has the actor send what is new in the stream. Safe from any thread.</summary>
+    public void Wake()
+    {
+        if (feed.TryWake())
+            actor.Post(ReplicaMessage.Wake.Instance);
+    }
+
+    /// <summary>Clients wait for this replica: if little is new, the socket thread sends it itself, once for all requests of its round.</summary>
+    public void SendSoon(INetwork network, long endOffset)
+    {
+        if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)
+        {
+            Wake();
+        }
+        else if (Interlocked.Exchange(ref _isSendPlanned, 1) == 0 && !network.TryAtEndOfRound(_send ??= Send))
+        {
+            Volatile.Write(ref _isSendPlanned, 0);
+            Wake();
+        }
+    }
+
+    /// <summary>Runs outside the keyspace's turn. The flag falls first, so that bytes which this send misses plan another.</summary>
+    private void Send()
+    {
+        Interlocked.Exchange(ref _isSendPlanned, 0);
+        if (feed.Streamer?.TrySendHere(SentHereBytesMax) != true)
+            Wake();
+    }
+}
