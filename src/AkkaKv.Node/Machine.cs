@@ -15,6 +15,7 @@ public sealed record Machine
         Random = SystemRandom.Instance,
         Workers = SystemWorkers.Instance,
         Disk = SystemDisk.Instance,
+        Beacons = SystemBeacons.Instance,
     };
 
     /// <summary>The time.</summary>
@@ -34,4 +35,7 @@ public sealed record Machine
 
     /// <summary>Files.</summary>
     public required IDisk Disk { get; init; }
+
+    /// <summary>Tells whether another process of this machine has ended; null: nothing does.</summary>
+    public IBeacons? Beacons { get; init; }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
@@ -76,6 +77,13 @@ public sealed class MasterMonitor
 
     /// <summary>The master's name.</summary>
     public string Name => State.Settings.Name;
+
+    /// <summary>The beacons of the sentinel's machine; null: it witnesses no master's exit itself.</summary>
+    public IBeacons? Beacons
+    {
+        get => State.Beacons;
+        init => State.Beacons = value;
+    }
 
     /// <summary>The settings in force.</summary>
     public MasterSettings Settings => State.Settings;
@@ -277,6 +285,7 @@ public sealed class MasterMonitor
 
     private void Advance()
     {
+        _leases.ReleaseEnded();
         foreach (var instance in State.Instances)
             instance.Link.Maintain(InfoPeriodOf(instance));
         _votes.RegainMemory();

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
@@ -37,6 +38,8 @@ internal sealed class MonitorState
     public SentinelTimings Timings { get; set; }
 
     public IVoters Voters { get; }
+
+    public IBeacons? Beacons { get; set; }
 
     /// <summary>The time of the present step, monotonic milliseconds.</summary>
     public long Now { get; set; }

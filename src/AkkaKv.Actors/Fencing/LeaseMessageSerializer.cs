@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -62,6 +63,7 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
                     writer.Write(m.Establishes);
                 }
 
+                TrailingField.Write(writer, m.Beacon);
                 break;
             case LeaseGrant m:
                 writer.Write(m.AskedAt);
@@ -96,8 +98,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
             ReturnedManifest => new LeaseReturned(masterName, runId, term),
             HandoverManifest => new HandoverRequest(masterName, runId, term),
             QuorumHandoverManifest => new HandoverRequest(masterName, runId, term) { LacksData = true },
-            RequestManifest => ReadRequest(reader, masterName, runId, term),
-            QuorumRequestManifest => ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean() },
+            RequestManifest => ReadRequest(reader, masterName, runId, term) with { Beacon = TrailingField.Read(reader) },
+            QuorumRequestManifest => ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean(), Beacon = TrailingField.Read(reader) },
             GrantManifest => ReadGrant(reader, masterName, runId, term),
             ShardGrantManifest => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean(), SlotMap = reader.ReadInt64() },
             _ => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean() },

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -67,6 +68,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                     writer.Write(epoch.IsEstablished);
                 }
 
+                TrailingField.Write(writer, m.EndedRunId);
                 break;
             case CandidacyNotice:
                 break;
@@ -103,6 +105,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                 Successor = ReadAddress(reader) is { Port: > 0 } successor ? successor : null,
                 Replicas = ReadAddresses(reader),
                 MasterEpoch = manifest == QuorumHelloManifest ? new MasterEpoch(reader.ReadInt64(), reader.ReadString(), reader.ReadBoolean()) : MasterEpoch.None,
+                EndedRunId = TrailingField.Read(reader),
             },
             CandidacyManifest => new CandidacyNotice(reader.ReadString(), reader.ReadString()),
             ForgottenManifest => new ReplicaForgotten(reader.ReadString(), reader.ReadString(), ReadAddress(reader)),

@@ -11,6 +11,7 @@ namespace AkkaKv.Node.Fencing;
 internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVoices sentinels, ITurnScheduler turns, Machine machine, ILog log)
 {
     private readonly SuccessorSearch _successor = new(sentinels, turns);
+    private readonly string _beacon = machine.Beacons?.Own ?? "";
     private WriteLease? _lease;
     private int _term;
     private bool _isDirect;
@@ -99,7 +100,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
             return;
         lease.IsDirect = _isDirect;
         if (lease.Ask(Now) is { } request)
-            sentinels.TellAll(request);
+            sentinels.TellAll(request with { Beacon = _beacon });
         Publish(lease);
         ScheduleNext(lease);
     }

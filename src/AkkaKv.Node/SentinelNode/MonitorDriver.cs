@@ -150,7 +150,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
             case Persist persist:
                 _awaitedTicket = ++_lastTicket;
                 _awaitedSince = clock.SentinelMs();
-                sentinel.Post(new PersistState(persist.State, _awaitedTicket));
+                sentinel.Post(new PersistState(TakeNewest(persist).State, _awaitedTicket));
                 break;
             case HeldAnswer answer:
                 sentinel.Post(answer.Answered);
@@ -160,6 +160,21 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
                 sentinel.Post(effect);
                 break;
         }
+    }
+
+    /// <summary>Each state replaces the one before, so all that wait share one write. The effects between them then leave after a newer state is durable, as if the network had delayed them.</summary>
+    private Persist TakeNewest(Persist newest)
+    {
+        for (var count = _todo.Count; count > 0; count--)
+        {
+            var effect = _todo.Dequeue();
+            if (effect is Persist later)
+                newest = later;
+            else
+                _todo.Enqueue(effect);
+        }
+
+        return newest;
     }
 
     /// <summary>Most steps leave the deadline where it is, or put it off. A timer that comes too early costs one step, which is less than a new one for each.</summary>

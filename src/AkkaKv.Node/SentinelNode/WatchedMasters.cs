@@ -173,7 +173,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         if (remembered?.RunTimeSettings is { } changed)
             remembered = remembered with { RunTimeSettings = login.ApplyTo(changed) };
         var seed = (ulong)machine.Random.Next(int.MaxValue);
-        var monitor = host.Start(master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed));
+        var monitor = host.Start(
+            master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed) { Beacons = machine.Beacons });
         foreach (var peer in peers.Found)
             monitor.Post(peer);
         return monitor;

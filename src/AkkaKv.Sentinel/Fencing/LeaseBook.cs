@@ -18,6 +18,7 @@ internal sealed class LeaseBook
     private readonly VoteBook _votes;
     private readonly FailoverMachine _failover;
     private readonly ElectionSchedule _schedule;
+    private readonly ExitWitness _witness;
     private readonly List<(LeaseRequest Request, long ArrivedAt)> _waiting = [];
     private HostPort? _formerHolder;
     private LeaseRequest? _holder;
@@ -30,6 +31,7 @@ internal sealed class LeaseBook
     public LeaseBook(MonitorState monitor, VoteBook votes, FailoverMachine failover, ElectionSchedule schedule, MasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
+        _witness = new ExitWitness(monitor);
         _formerHolder = monitor.LeaseHolder = monitor.Master.Address;
         monitor.HasUnknownLeaseHolder = restored is null
             || restored.MayHaveForgotten
@@ -43,8 +45,11 @@ internal sealed class LeaseBook
     /// <summary>Whether the master refuses connections, and this sentinel keeps its promise to it because the shard has a quorum.</summary>
     public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } && _monitor.Master.Link.IsRefusedAfterLoss;
 
-    /// <summary>When the promise ends.</summary>
-    public long NextDeadline => _holder is not null ? _until : long.MaxValue;
+    /// <inheritdoc cref="ExitWitness.EndedRunId"/>
+    public string EndedRunId => _witness.EndedRunId;
+
+    /// <summary>When the promise ends, or may be found void.</summary>
+    public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
 
     /// <summary>
     /// Shorter than down-after-milliseconds by the longest time between two PINGs: silence counts from the last answer, so a master can be down that much earlier after its
@@ -75,6 +80,17 @@ internal sealed class LeaseBook
     /// <summary>The vote went to somebody who replaces the master: until the failover is over, or was given up, a dead one gets no lease, and a living one only as the same process.</summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
+    /// <summary>Ends the promise to a process that is proven to have ended. To be called before down detection.</summary>
+    public void ReleaseEnded()
+    {
+        if (_holder is not { } holder || !_witness.HasEnded())
+            return;
+        Release();
+        _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has ended, so its lease is not waited out"));
+        if (_monitor.Master.RunId == holder.RunId)
+            _monitor.Master.Link.ProcessEnded();
+    }
+
     /// <summary>Ends the promises that are over. To be called before votes are decided.</summary>
     public void Expire()
     {
@@ -95,7 +111,7 @@ internal sealed class LeaseBook
         for (var index = _waiting.Count - 1; index >= 0; index--)
         {
             var (request, arrivedAt) = _waiting[index];
-            if (_monitor.Now - arrivedAt >= LengthMs)
+            if (_monitor.Now - arrivedAt >= LengthMs || request.RunId == EndedRunId)
                 _waiting.RemoveAt(index);
             else if (IsMaster(request) && IsFreeFor(request) && (request.Epoch == 0 || _votes.MayVote))
             {
@@ -126,6 +142,7 @@ internal sealed class LeaseBook
         if (!isRenewal)
             _holderSince = _monitor.Now;
         _holder = request;
+        _witness.Watch(request);
         _lastHolder = request.RunId;
         _formerHolder = null;
         _monitor.LeaseHolder = AddressOf(request);
@@ -206,7 +223,7 @@ internal sealed class LeaseBook
     /// A broken link whose reconnection is refused proves that the process is gone, where nothing else can have refused it. A connection that was begun before this process
     /// had its first promise may have been refused in place of the one before it, of the same address.
     /// A firewall that rejects connections gives the same answer while the master lives. A quorum promises that reads are never
-    /// stale, so there the promise is kept to its end.
+    /// stale, so there the promise is kept to its end, unless <see cref="ExitWitness"/> has a proof.
     /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0

@@ -25,6 +25,9 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
 
     /// <summary>A majority of the data nodes has what this master is about to answer with: from now on no master may answer that does not know what they have.</summary>
     public bool Establishes { get; init; }
+
+    /// <summary>The beacon of the master's process (see <see cref="ExitWitness"/>); empty: it has none.</summary>
+    public string Beacon { get; init; } = "";
 }
 
 /// <summary>A master is one no longer, and will not write by the leases of that term.</summary>

@@ -185,6 +185,13 @@ internal sealed class InstanceLink
         _connectAt = _monitor.Now + pause;
     }
 
+    /// <summary>The instance's process is proven to have ended, so a new connection would be refused.</summary>
+    public void ProcessEnded()
+    {
+        IsRefusedAfterLoss = true;
+        _connectAt = _monitor.Now + ReconnectPauseMaxMs;
+    }
+
     public void Ping()
     {
         LastPingSentAt = _monitor.Now;

@@ -49,6 +49,9 @@ public sealed record SentinelHello(
     /// <summary>The replica that the sender, an elected leader, is making the master; null before it has chosen one.</summary>
     public HostPort? Successor { get; init; }
 
+    /// <summary>A master whose process is proven to have ended (see <see cref="ExitWitness"/>); empty: none.</summary>
+    public string EndedRunId { get; init; } = "";
+
     /// <summary>
     /// The replicas of that master which the sender is connected to. A sentinel without its memory learns of them here, when the master itself is gone or names others.
     /// </summary>

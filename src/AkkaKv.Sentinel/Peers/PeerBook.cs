@@ -144,6 +144,7 @@ internal sealed class PeerBook(
         Successor = failover.Promoted?.Address,
         Replicas = ConnectedReplicas(),
         MasterEpoch = monitor.MasterEpoch,
+        EndedRunId = leases.EndedRunId,
     };
 
     /// <summary>Made anew only when it changes: hellos are compared after every step.</summary>

@@ -84,6 +84,9 @@ internal sealed class ClusterWorld : IDisposable
 
     public Fabric Fabric { get; }
 
+    /// <summary>One for each process that has ever run.</summary>
+    public List<SimulatedBeacons> Beacons { get; } = [];
+
     public SimulatedCluster Membership { get; }
 
     public Topology Topology { get; }

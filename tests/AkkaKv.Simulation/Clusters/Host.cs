@@ -10,6 +10,9 @@ internal sealed class Host
 {
     private const long RestartDelayMs = 1_000;
 
+    /// <summary>About half of the masters then share a kernel with one of three sentinels.</summary>
+    private const int Kernels = 5;
+
     private readonly ClusterWorld _world;
     private int _holds;
 
@@ -26,6 +29,7 @@ internal sealed class Host
             ClockReadingNs = options.ClockReadingNs,
             BackgroundDelayMaxUs = options.BackgroundDelayMaxUs,
         };
+        Hardware.Kernel = Hardware.UptimeMs % Kernels;
         Disk = new SimulatedDisk(random.Fork(), () => Hardware.Origin.AddMilliseconds(world.Queue.NowMs + Hardware.DateErrorMs));
         Disk.Syncing += () => Process?.OnSyncing();
     }

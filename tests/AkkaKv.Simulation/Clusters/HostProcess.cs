@@ -37,6 +37,7 @@ internal sealed class HostProcess : IProcessShell
         _systems = new SimulatedActorSystems(world.Membership, _threads, () => random.Between(1, int.MaxValue), OnActorLog);
         _machine = new Machine
         {
+            Beacons = new SimulatedBeacons(world.Beacons, host.Hardware, Life),
             Clock = clock,
             Disk = host.Disk.Mount(),
             Network = _network,

@@ -12,6 +12,9 @@ internal sealed class Hardware
     /// <summary>The monotonic clocks at true time 0.</summary>
     public long UptimeMs { get; init; }
 
+    /// <summary>Hosts with the same number see each other's beacons, as containers with one network do. They share nothing else.</summary>
+    public long Kernel { get; set; }
+
     /// <summary>The error of the time of day.</summary>
     public long DateErrorMs { get; set; }
 

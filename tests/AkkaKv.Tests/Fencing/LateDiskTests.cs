@@ -53,6 +53,21 @@ public sealed class LateDiskTests : IMailbox
         Assert.Equal((epoch, establishes), (grant.Epoch, grant.IsEstablished));
     }
 
+    [Fact]
+    public void States_that_wait_share_one_write_of_the_newest()
+    {
+        Ask(First with { Epoch = 2 });
+        Ask(First with { Epoch = 3 });
+        _driver.OnPersisted(new StatePersisted(_writes.Dequeue().Ticket));
+        Assert.Empty(_grants);
+
+        var write = _writes.Dequeue();
+        _driver.OnPersisted(new StatePersisted(write.Ticket));
+
+        Assert.Equal(3, write.State.MasterEpoch.Number);
+        Assert.Equal([2L, 3L], _grants.Select(grant => grant.Epoch));
+    }
+
     void IMailbox.Post(object message)
     {
         if (message is LeaseGrant grant)

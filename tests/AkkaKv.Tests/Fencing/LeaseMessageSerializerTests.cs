@@ -41,6 +41,18 @@ public sealed class LeaseMessageSerializerTests : IDisposable
             Assert.ThrowsAny<IOException>(() => _serializer.FromBinary(bytes[..length], _serializer.Manifest(message)));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public void A_beacon_follows_the_layout_that_earlier_releases_read(long epoch)
+    {
+        var plain = new LeaseRequest("mymaster", "a", 3, 12, new HostPort("db-1.local", 6379), IsDirect: true) { Epoch = epoch };
+        var bytes = _serializer.ToBinary(plain with { Beacon = "b" });
+
+        Assert.Equal(_serializer.ToBinary(plain), bytes[..^2]);
+        Assert.Equal(plain with { Beacon = "b" }, _serializer.FromBinary(bytes, _serializer.Manifest(plain)));
+    }
+
     [Fact]
     public void A_manifest_outside_the_set_is_refused() =>
         Assert.Throws<ArgumentException>(() => _serializer.FromBinary([1, 2, 3], "AkkaKv.Sentinel.LeaseRequest"));

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 
@@ -8,7 +9,7 @@ internal sealed class MonitorProbe
 {
     private readonly SentinelOutbox _outbox = new();
 
-    public MonitorProbe(int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false)
+    public MonitorProbe(int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false, IBeacons? beacons = null)
     {
         Monitor = new MasterMonitor(
             new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),
@@ -17,7 +18,10 @@ internal sealed class MonitorProbe
             areFound ? null : voters ?? DeclaredVoters.Of("s1"),
             restored,
             0,
-            1);
+            1)
+        {
+            Beacons = beacons,
+        };
     }
 
     public static HostPort Master { get; } = new("127.0.0.1", 7001);

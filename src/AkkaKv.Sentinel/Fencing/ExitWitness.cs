@@ -1,0 +1,59 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>Proves that the process which holds a lease has ended, so that no sentinel has to wait for the end of that lease.</summary>
+/// <remarks>
+/// A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs under the same kernel, and when that kernel later finds it absent,
+/// the process has no thread left that could answer a client. Absence alone proves nothing: every beacon of another machine is absent.
+/// A run id belongs to one process, so the proof stays true however late it arrives, and one witness is enough for all sentinels.
+/// </remarks>
+internal sealed class ExitWitness(MonitorState monitor)
+{
+    /// <summary>The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
+    private const long ProbeEveryMs = 5;
+
+    private LeaseRequest? _watched;
+    private bool _wasPresent;
+
+    /// <summary>The last holder of this sentinel's promise that is proven to have ended; empty: none.</summary>
+    public string EndedRunId { get; private set; } = "";
+
+    /// <summary>When <see cref="HasEnded"/> should be asked again.</summary>
+    public long NextDeadline => IsWorthProbing ? monitor.Now + ProbeEveryMs : long.MaxValue;
+
+    private bool IsWorthProbing => _wasPresent && !monitor.Master.Link.IsUp;
+
+    /// <summary>The sender of this request holds the promise now.</summary>
+    public void Watch(LeaseRequest holder)
+    {
+        if (_watched?.RunId == holder.RunId)
+            return;
+        _watched = holder;
+        _wasPresent = Probe(holder) == BeaconState.Present;
+    }
+
+    /// <summary>Whether this sentinel or a peer has seen the end of the watched process.</summary>
+    public bool HasEnded()
+    {
+        if (_watched is not { } holder || !monitor.Settings.TrustHardEvidence)
+            return false;
+        if (!IsReported(holder.RunId) && !(IsWorthProbing && Probe(holder) == BeaconState.Absent))
+            return false;
+        EndedRunId = holder.RunId;
+        return true;
+    }
+
+    private bool IsReported(string runId)
+    {
+        foreach (var peer in monitor.Peers)
+        {
+            if (peer.Hello is { EndedRunId.Length: > 0 } hello && hello.EndedRunId == runId)
+                return true;
+        }
+
+        return false;
+    }
+
+    private BeaconState Probe(LeaseRequest request) => request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : BeaconState.Unknown;
+}

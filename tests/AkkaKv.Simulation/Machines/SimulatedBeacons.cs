@@ -1,0 +1,22 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Simulation.Machines;
+
+/// <summary>A process sees the beacons of the hosts that have its <see cref="Hardware.Kernel"/>.</summary>
+internal sealed class SimulatedBeacons : IBeacons
+{
+    private readonly List<SimulatedBeacons> _all;
+    private readonly Hardware _hardware;
+    private readonly Life _life;
+
+    public SimulatedBeacons(List<SimulatedBeacons> all, Hardware hardware, Life life)
+    {
+        (_all, _hardware, _life, Own) = (all, hardware, life, $"beacon-{all.Count}");
+        all.Add(this);
+    }
+
+    public string Own { get; }
+
+    public BeaconState Probe(string name) =>
+        _all.Exists(other => other.Own == name && other._hardware.Kernel == _hardware.Kernel && !other._life.IsOver) ? BeaconState.Present : BeaconState.Absent;
+}
