@@ -98,6 +98,9 @@ internal sealed class MonitorState
     /// <summary>Between two hellos when nothing changes: short enough that a silent peer is noticed within down-after.</summary>
     public long HelloPeriodMs => Math.Clamp(Settings.DownAfterMs / 4, 20, Timings.PublishPeriodMs);
 
+    /// <summary>Between two PINGs to an instance.</summary>
+    public long PingPeriodMs => Math.Clamp(Settings.DownAfterMs / 5, 10, Timings.PingPeriodMs);
+
     /// <summary>See <see cref="Beat"/>. By the host's clock, which all monitors have in common.</summary>
     public long NextBeat(long last, long periodMs) => Beat.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 

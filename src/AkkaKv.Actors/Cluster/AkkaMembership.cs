@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Cluster;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>The membership of Akka.Cluster. In an actor system without a cluster only <see cref="At"/> works.</summary>
+/// <summary>The membership of Akka.Cluster. In an actor system without a cluster only <c>At</c> works.</summary>
 internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 {
     /// <inheritdoc/>
@@ -18,6 +19,8 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     private Akka.Cluster.Cluster Cluster => field ??= Akka.Cluster.Cluster.Get(system);
 
+    private HeartbeatLinks Links => field ??= HeartbeatLinks.Of(system);
+
     /// <inheritdoc/>
     public IDisposable Subscribe(IActorRef subscriber)
     {
@@ -26,7 +29,10 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
     }
 
     /// <inheritdoc/>
-    public ICanTell At(Address address, string actorName) => system.ActorSelection(new RootActorPath(address) / "user" / actorName);
+    public ICanTell At(Address address, string actorName) => Links.To(address).At(actorName);
+
+    /// <inheritdoc/>
+    public ICanTell At(IActorRef sender) => sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanName(path) ? Links.To(path.Address).At(sender) : sender;
 
     private static ClusterMember Translate(Member member) => new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch
     {

@@ -22,6 +22,9 @@ internal interface IMembership
     /// <param name="address">The node. <see cref="SelfAddress"/> and an address with local scope mean this one.</param>
     /// <param name="actorName">The actor's name.</param>
     ICanTell At(Address address, string actorName);
+
+    /// <summary>The sender of a message. Answers keep their order with the other messages to its node.</summary>
+    ICanTell At(IActorRef sender) => sender;
 }
 
 /// <summary>A member of the cluster. As a message it says that the member has this status now.</summary>

@@ -37,6 +37,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private readonly Dictionary<Address, long> _sentinelsSeenAt = [];
     private readonly Dictionary<Address, (long Since, long Round)> _refusals = [];
     private readonly HashSet<Address> _strangers = [];
+    private readonly IMembership _membership = Context.GetMembership();
     private readonly RejoinMemory _memory;
     private readonly Address[] _seeds;
     private readonly FormerMembers? _formerMembers;
@@ -89,7 +90,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         // Members are asked in turn, which keeps a cluster at rest cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
-            Context.ActorSelection(new RootActorPath(address) / "user" / Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
+            _membership.At(address, Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         _strangers.Clear();
     }
 

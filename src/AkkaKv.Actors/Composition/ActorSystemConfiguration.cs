@@ -13,8 +13,11 @@ internal static class ActorSystemConfiguration
     /// <summary>The dispatcher of the keyspace actor.</summary>
     public const string KeyspaceDispatcher = "akkakv.keyspace-dispatcher";
 
-    /// <summary>The dispatcher of a sentinel's monitors.</summary>
+    /// <summary>The dispatcher of a sentinel's monitors, and of other actors that never wait.</summary>
     public const string MonitorDispatcher = "akkakv.monitor-dispatcher";
+
+    /// <summary>The dispatcher of a sentinel's actor.</summary>
+    public const string SentinelDispatcher = "akkakv.sentinel-dispatcher";
 
     /// <summary>What every node's actor system is told.</summary>
     internal static Config Defaults => ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);

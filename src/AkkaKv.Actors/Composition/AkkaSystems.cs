@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Network.Tls;
@@ -40,6 +41,8 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
         cluster.ActorOf(Props.Create(() => new AssociationReports()), "associations");
         cluster.ActorOf(Props.Create(() => new DowningActor()), "downing");
         cluster.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembersOf(settings), memory)), "seeds");
+        if (cluster.Scheduler is SleepingScheduler scheduler)
+            scheduler.IsIdle = new GossipPace(Akka.Cluster.Cluster.Get(cluster)).IsIdle;
     }
 
     /// <inheritdoc/>

@@ -24,10 +24,14 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <summary>Each dispatcher has its own: a mailbox of remoting must not wait in a thread's queue until the keyspace has ended a long command.</summary>
     private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
 
+    /// <summary>Its actors are always done in a moment, so they may run on threads that are spared otherwise.</summary>
+    private readonly bool _neverWaits;
+
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
         // After each message it is looked whether the thread may go on.
         Throughput = 1;
+        _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
 
     /// <summary>
@@ -39,7 +43,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (ThreadBorrowing.IsForbidden)
+        if (!_neverWaits && ThreadBorrowing.IsForbidden)
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         else
             _trampoline.Value!.Run(run);
@@ -51,7 +55,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         // Owns no threads.
     }
 
-    private sealed class Trampoline
+    internal sealed class Trampoline
     {
         private readonly Queue<IRunnable> _waiting = new();
         private bool _running;

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.Actors.Dispatch;
 
@@ -15,12 +16,20 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
+    /// <summary>The cores count whole milliseconds, so their timers for a beat fall due up to this much after it. The beat here is late by as much, and takes them along.</summary>
+    private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
+
+    /// <summary>A timer that <see cref="IsIdle"/> still fires once in this time.</summary>
+    private static readonly long IdleInterval = TimeSpan.FromSeconds(4).Ticks;
+
+    /// <summary>After so many entries the heartbeats leave, although more entries are due.</summary>
+    private const int BatchLengthMax = 128;
+
     private readonly PriorityQueue<Entry, long> _entries = new();
-    // The processes of one machine share its clock; they need not all wake in the same moment.
-    private readonly long _offset = Random.Shared.NextInt64(TimeSpan.TicksPerSecond);
     private readonly object _lock = new();
     private readonly Thread _thread;
     private int _entriesAfterPurge = 64;
+    private long _sleepsUntil = long.MinValue;
     private bool _stopped;
 
     /// <summary>Creates the scheduler and starts its thread.</summary>
@@ -35,6 +44,9 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     /// <inheritdoc/>
     public override TimeSpan HighResMonotonicClock => Monotonic();
+
+    /// <summary>Tells by its receiver and interval whether a periodic message can be left out now.</summary>
+    internal Func<ICanTell, TimeSpan, bool>? IsIdle { get; set; }
 
     /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
@@ -55,8 +67,19 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         Add(delay, null, () => receiver.Tell(message, sender), cancelable);
 
     /// <inheritdoc/>
-    protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable) =>
-        Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+    protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable)
+    {
+        var toldIn = -1L;
+        Add(initialDelay, interval, Tell, cancelable);
+
+        void Tell()
+        {
+            var period = Monotonic().Ticks / IdleInterval;
+            if (period == toldIn && IsIdle?.Invoke(receiver, interval) == true) return;
+            toldIn = period;
+            receiver.Tell(message, sender);
+        }
+    }
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) => Add(delay, null, action, cancelable);
@@ -79,17 +102,19 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         {
             if (_stopped) throw new SchedulerException("The scheduler has been shut down.");
             long dueTicks = Monotonic().Ticks + delay.Ticks;
-            Enqueue(entry, interval is { Ticks: > 0 } repeated && repeated.Ticks % Beat == 0 ? OnBeat(dueTicks, Beat) : dueTicks);
+            bool joinsBeat = interval is { Ticks: > 0 } repeated ? repeated.Ticks % Beat == 0 : delay.Ticks >= Beat / 2 && OnBeat(dueTicks, Beat) - dueTicks <= 2 * Lag;
+            Enqueue(entry, joinsBeat ? OnBeat(dueTicks, Beat) : dueTicks);
         }
     }
 
-    private long OnBeat(long dueTicks, long beat) => (((dueTicks + _offset + beat - 1) / beat) * beat) - _offset;
+    /// <summary>The processes of one machine share its clock, and so the beat: a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
+    private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
     /// <summary>
     /// Counts from when it was due, so that the rate does not drift. What repeats once or several times a second gets into step with all else that does, by one interval that is up to
     /// half longer or shorter.
     /// </summary>
-    private long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
+    private static long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);
 
@@ -104,43 +129,60 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
             _entriesAfterPurge = Math.Max(64, kept.Count);
         }
         _entries.Enqueue(entry, dueTicks);
-        if (ReferenceEquals(_entries.Peek(), entry)) Monitor.Pulse(_lock);
+        if (dueTicks < _sleepsUntil) Monitor.Pulse(_lock);
     }
 
     private void Run()
     {
-        // Everybody waits for this thread: what it tells an actor is not executed on it.
+        // Everybody waits for this thread: only actors that never wait are executed on it.
         InlineDispatcher.SpareThisThread();
-        while (true)
+        while (TakeDue(waits: true) is { } first)
         {
-            Entry? due = null;
-            lock (_lock)
+            using var batch = HeartbeatBatch.Open();
+            Perform(first);
+            for (var count = 1; count < BatchLengthMax && TakeDue(waits: false) is { } next; count++)
+                Perform(next);
+        }
+    }
+
+    /// <summary>Null if the scheduler has stopped, or nothing is due and the caller does not wait.</summary>
+    private Entry? TakeDue(bool waits)
+    {
+        lock (_lock)
+        {
+            while (!_stopped)
             {
-                if (_stopped) return;
-                if (!_entries.TryPeek(out var next, out var dueTicks))
+                var waitMs = Timeout.Infinite;
+                if (_entries.TryPeek(out var next, out var dueTicks))
                 {
-                    Monitor.Wait(_lock);
+                    var waitTicks = dueTicks - Monotonic().Ticks;
+                    if (waitTicks <= 0 || next.IsCanceled)
+                    {
+                        _entries.Dequeue();
+                        if (next.IsCanceled) continue;
+                        if (next.Interval is { } interval) Enqueue(next, NextDue(dueTicks, interval.Ticks));
+                        return next;
+                    }
+                    waitMs = (int)Math.Min(int.MaxValue, (waitTicks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond);
                 }
-                else if (dueTicks - Monotonic().Ticks is > 0 and var waitTicks)
-                {
-                    Monitor.Wait(_lock, (int)Math.Min(int.MaxValue, (waitTicks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond));
-                }
-                else
-                {
-                    due = next;
-                    _entries.Dequeue();
-                    if (due.Interval is { } interval && !due.IsCanceled) Enqueue(due, NextDue(dueTicks, interval.Ticks));
-                }
+                if (!waits) break;
+                _sleepsUntil = next is null ? long.MaxValue : dueTicks;
+                Monitor.Wait(_lock, waitMs);
+                _sleepsUntil = long.MinValue;
             }
-            if (due is null || due.IsCanceled) continue;
-            try
-            {
-                due.Action();
-            }
-            catch (Exception e)
-            {
-                Log.Error(e, "A scheduled action failed.");
-            }
+            return null;
+        }
+    }
+
+    private void Perform(Entry entry)
+    {
+        try
+        {
+            entry.Action();
+        }
+        catch (Exception e)
+        {
+            Log.Error(e, "A scheduled action failed.");
         }
     }
 

@@ -45,7 +45,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>How to make one.</summary>
-    public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence));
+    public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
 
     /// <inheritdoc/>
     protected override void PreStart()

@@ -87,6 +87,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
+
     private bool IsFromThisNode => Sender.Path.Address.HasLocalScope;
 
     /// <summary>How to make one; see the constructor.</summary>
@@ -157,7 +159,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
-        var sender = Sender.AsMailbox(Self);
+        var sender = ReplyTo;
         if (!_announcer.Hear(announcement, Sender.GetNode(), sender))
             return;
         if (announcement.AsksForSettings)
@@ -168,12 +170,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private void OnMapAsked()
     {
         if (_memory?.Record.Map is { } map)
-            Sender.Tell(new SlotMapRecalled(map), Self);
+            ReplyTo.Post(new SlotMapRecalled(map));
     }
 
     private void OnShards(ShardsTold told)
     {
-        _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), Sender.AsMailbox(Self));
+        _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), ReplyTo);
         if (!IsFromThisNode)
             return;
         _messenger.TellRole(RoleNames.Gateway, told);
@@ -221,7 +223,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (IsFromThisNode)
             _published.Publish(message);
         else if (!message.AtReplica && message.ShardName == _self.MasterName)
-            Sender.Tell(_announcer.Announcement, Self);
+            ReplyTo.Post(_announcer.Announcement);
         else
             _keyspace.Tell(message, Self);
     }

@@ -11,11 +11,11 @@ namespace AkkaKv.Actors.Remoting;
 /// <param name="patienceMs">So long a receipt may take.</param>
 internal sealed class LinkLiveness(long now, long patienceMs)
 {
-    /// <summary>Who has written nothing for so long answers with a receipt.</summary>
-    private const long ReceiptAfterMs = 1_000;
+    /// <summary>Who has written nothing for so long answers with a receipt. Nodes that talk once a second need none.</summary>
+    private const long ReceiptAfterMs = 1_500;
 
     /// <summary>Who has not been heard for so long is sure to owe one.</summary>
-    private const long OwedAfterMs = 2 * ReceiptAfterMs;
+    private const long OwedAfterMs = 2_000;
 
     private long _heardAt = now;
     private long? _writtenAt;

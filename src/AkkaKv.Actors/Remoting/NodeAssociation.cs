@@ -19,7 +19,12 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Buffers that have grown beyond it are not kept.</summary>
     private const int BufferLengthKept = 64 * 1024;
 
+    /// <summary>The first byte of Akka.Remote's frames that have a message.</summary>
+    private const byte MessageTag = 0x0A;
+
     private readonly Stream _stream;
+    private readonly HeartbeatLink? _link;
+    private readonly HeartbeatFrames? _heartbeats;
     private readonly int _frameLengthMax;
     private readonly Lock _gate = new();
     private readonly LinkLiveness _liveness;
@@ -30,6 +35,8 @@ internal sealed class NodeAssociation : AssociationHandle
     private int _unsentLength;
     private bool _isSending;
     private bool _isClosing;
+    private bool _hasOffered;
+    private volatile bool _takesHeartbeats;
 
     /// <param name="local">This node's address.</param>
     /// <param name="remote">The other node's.</param>
@@ -37,11 +44,14 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="frameLengthMax">The longest frame that is taken.</param>
     /// <param name="patience">So long the other node may take to show that it has got something.</param>
     /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
-    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped)
+    /// <param name="link">Sends heartbeats to the other node; null: this connection carries none.</param>
+    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped, HeartbeatLink? link = null)
         : base(local, remote)
     {
         _stream = stream;
+        (_link, _heartbeats) = (link, link?.OnOpened());
         _dropped = dropped;
+        Patience = patience;
         _liveness = new LinkLiveness(Environment.TickCount64, (long)patience.TotalMilliseconds);
         _frameLengthMax = frameLengthMax;
         _ = ReceiveAsync();
@@ -50,15 +60,42 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>How long the other node may take to show that it has got something.</summary>
+    public TimeSpan Patience { get; }
+
+    /// <summary>Whether the other node has offered to take <see cref="HeartbeatFrames"/>.</summary>
+    public bool TakesHeartbeats => _takesHeartbeats;
+
     /// <inheritdoc/>
     public override bool Write(ByteString payload)
     {
         if (payload.Length <= _frameLengthMax)
-            return Write(payload.Span);
+            return WriteForRemoting(payload.Span);
 
         // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link for good.
         _dropped(payload.Length);
         return true;
+    }
+
+    /// <summary>Writes a message as a part of the thread's <see cref="HeartbeatBatch"/>. False: it was not taken.</summary>
+    public bool TryWriteHeartbeat(string receiver, long uid, object message, IActorRef? sender)
+    {
+        if (_heartbeats?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
+            return false;
+        HeartbeatBatch.Flush(this);
+        return true;
+    }
+
+    /// <summary>Begins to send what was written.</summary>
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            if (_isSending || _unsentLength == 0)
+                return;
+            _isSending = true;
+        }
+        _ = SendAsync();
     }
 
     /// <summary>Closes the connection when what was written has left.</summary>
@@ -73,7 +110,7 @@ internal sealed class NodeAssociation : AssociationHandle
             if (_isClosing)
                 return;
             _isClosing = true;
-            if (_isSending)
+            if (_isSending || _unsentLength > 0)
                 return;
         }
         _stream.Dispose();
@@ -87,7 +124,21 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    private bool Write(ReadOnlySpan<byte> payload)
+    private bool WriteForRemoting(ReadOnlySpan<byte> payload)
+    {
+        if (!Append(payload))
+            return false;
+
+        // Behind Akka.Remote's greeting, before which nothing else may come.
+        if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
+            Append(HeartbeatFrames.Offer);
+        if (payload is [MessageTag, ..])
+            _link?.OnUsed(this);
+        Flush();
+        return true;
+    }
+
+    private bool Append(ReadOnlySpan<byte> payload)
     {
         bool isAlive;
         lock (_gate)
@@ -104,12 +155,8 @@ internal sealed class NodeAssociation : AssociationHandle
             BinaryPrimitives.WriteInt32LittleEndian(_unsent.AsSpan(_unsentLength), payload.Length);
             payload.CopyTo(_unsent.AsSpan(_unsentLength + Frames.HeaderLength));
             _unsentLength = length;
-            if (_isSending)
-                return true;
-            _isSending = true;
+            return true;
         }
-        _ = SendAsync();
-        return true;
     }
 
     /// <summary>Sends a receipt if one is due, for a part of a frame too: a long one may take its time.</summary>
@@ -119,8 +166,8 @@ internal sealed class NodeAssociation : AssociationHandle
         bool isDue;
         lock (_gate)
             isDue = _liveness.Hears(isReceipt, Environment.TickCount64);
-        if (isDue)
-            Write(LinkLiveness.Receipt);
+        if (isDue && Append(LinkLiveness.Receipt))
+            Flush();
     }
 
     private async Task SendAsync()
@@ -183,6 +230,7 @@ internal sealed class NodeAssociation : AssociationHandle
             // Told below.
         }
         Abort();
+        _link?.OnClosed(this);
         _ended.TrySetResult();
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }
@@ -193,13 +241,20 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="frameLength">How much room that frame needs, with its header; 0 while that is not known.</param>
     private int Deliver(IHandleEventListener listener, ReadOnlySpan<byte> bytes, out int frameLength)
     {
+        using var batch = HeartbeatBatch.Open();
         var start = 0;
         while (bytes.Length - start >= Frames.HeaderLength)
         {
             frameLength = Frames.HeaderLength + Frames.LengthOf(bytes[start..], _frameLengthMax);
             if (bytes.Length - start < frameLength)
                 return start;
-            listener.Notify(new InboundPayload(ByteString.CopyFrom(bytes.Slice(start + Frames.HeaderLength, frameLength - Frames.HeaderLength))));
+            var frame = bytes.Slice(start + Frames.HeaderLength, frameLength - Frames.HeaderLength);
+            if (_heartbeats is not null && HeartbeatFrames.IsOne(frame))
+                _heartbeats.Deliver(frame);
+            else if (frame.SequenceEqual(HeartbeatFrames.Offer))
+                _takesHeartbeats = true;
+            else
+                listener.Notify(new InboundPayload(ByteString.CopyFrom(frame)));
             start += frameLength;
         }
         frameLength = 0;

@@ -158,7 +158,8 @@ public sealed class NodeTransport : Transport
     {
         var association = new NodeAssociation(
             _local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout,
-            length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes));
+            length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
+            HeartbeatLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")));
         _associations[association] = true;
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;

@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Actor;
+using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
@@ -24,6 +25,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private const int SimulatedCrashExitCode = 99;
 
     private readonly ILog _log = Context.GetActorLog().AsLog();
+    private readonly IMembership _membership = Context.GetMembership();
     private readonly NodeSettings _settings;
     private readonly SentinelStateJournal _journal;
     private readonly JournalWriter _writer;
@@ -78,6 +80,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
+
     /// <summary>How to make one.</summary>
     /// <param name="machine">The machine of the actor system.</param>
     /// <param name="settings">The node's settings.</param>
@@ -96,7 +100,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         {
             throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be kept: {problem.Message}", problem);
         }
-        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown));
+        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
     }
 
     /// <summary>A monitor that fails is replaced from the journal, and not restarted with the state that it began with.</summary>
@@ -127,12 +131,12 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private void ReceiveFromNodes(NodeReports reports, SentinelLeases leases)
     {
-        Receive<LeaseMessage>(message => leases.OnMessage(message, Sender.AsMailbox(Self)));
+        Receive<LeaseMessage>(message => leases.OnMessage(message, ReplyTo));
         Receive<PeerMessage>(OnPeerMessage);
         Receive<NodeAnnouncement>(announcement =>
         {
             _description.Hear(announcement);
-            reports.OnAnnouncement(announcement, Sender.GetNode(), Sender.AsMailbox(Self));
+            reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
         });
         Receive<DataNodeStatus>(reports.OnStatus);
         Receive<ShardsTold>(reports.OnShardsRecalled);
@@ -207,14 +211,14 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private void OnPeerMessage(PeerMessage message)
     {
-        _peers.Heard(message.SenderId, Sender.AsMailbox(Self));
+        _peers.Heard(message.SenderId, ReplyTo);
         _masters.Find(message.MasterName)?.Post(message);
     }
 
     private void OnLeaveAsked(LeaveAsked asked)
     {
         if (_shards?.Hear(asked) is { } answer)
-            Sender.Tell(answer);
+            ReplyTo.Post(answer);
     }
 
     private void OnPersist(PersistState persist)

@@ -5,6 +5,7 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Finds out for how long the keyspace lets a message wait: what clients feel of a long command, or of many that wait for each other. Asked and read on one thread, answered on the keyspace's turn.</summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
+    private KeyspaceTurn? _turn;
     private long _askedAt;
     private volatile bool _isWaiting;
 
@@ -16,6 +17,10 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     {
         if (_isWaiting)
             return now - _askedAt;
+
+        // An idle keyspace lets nothing wait, and need not be woken to say so.
+        if (_turn is { IsUnderWay: false })
+            return 0;
         _askedAt = now;
         _isWaiting = true;
 
@@ -27,6 +32,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     void IKeyspaceWork.Execute(KeyspaceTurn turn)
     {
         RunId = turn.Engine.Server.Facts.RunId;
+        _turn = turn;
         _isWaiting = false;
     }
 

@@ -31,9 +31,13 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     /// <summary>The time of the turn, Unix milliseconds.</summary>
     public long NowMs { get; private set; }
 
+    /// <summary>Whether a turn has begun and not ended. Any thread may ask.</summary>
+    public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>A turn begins.</summary>
     public void Begin()
     {
+        IsUnderWay = true;
         _duration.Begin();
         NowMs = _clock.UnixMs();
         if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
@@ -69,6 +73,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     {
         SendOutputs();
         _duration.End();
+        IsUnderWay = false;
     }
 
     /// <summary>Sends what was written for other connections so far.</summary>

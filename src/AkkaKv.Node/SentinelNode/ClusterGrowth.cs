@@ -41,8 +41,9 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         if (places is not null && masters.Find(name) is null)
             _joined.Remove(name);
         var isNamed = announcement.Knows is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(places is not null && ShardPlaces.IsOver(name, view));
+        var candidates = places is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
-            [.. masters.Masters.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (places is not null && WasFounded(master, announcement, view))))];
+            [.. candidates.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (places is not null && WasFounded(master, announcement, view))))];
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
             _newcomers[(announcement.Host, announcement.Port)] = name;

@@ -18,10 +18,14 @@ internal sealed class NodeReports(WatchedMasters masters, SentinelPeers peers, S
         shards?.Hear(announcement, node, sender);
         if (peers.Meet(announcement, node) is { } found)
             masters.TellAll(found);
-        foreach (var master in masters.Announcements)
+        if (announcement.Knows is null)
         {
-            if (announcement.Knows is null || announcement.MasterName == master.MasterName)
+            foreach (var master in masters.Announcements)
                 sender.Post(Translate(master));
+        }
+        else if (masters.AnnouncementOf(announcement.MasterName) is { } own)
+        {
+            sender.Post(Translate(own));
         }
 
         if (announcement.Knows is { } knows && shards?.Slots.NewsFor(knows) is { } news)

@@ -37,6 +37,12 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The monitor of a master; null if it is not watched.</summary>
     public IMailbox? Find(string masterName) => _entries.GetValueOrDefault(masterName)?.Monitor;
 
+    /// <summary>What a master's monitor has last reported; null if it is not watched.</summary>
+    public MasterSummary? SummaryOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Summary;
+
+    /// <summary>The latest decision on where one master is; null: none.</summary>
+    public AnnounceMaster? AnnouncementOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Announcement;
+
     /// <summary>Whether the journal says that a master was watched, and is no longer.</summary>
     public bool IsRemoved(string masterName) => journal.State.Removed.Contains(masterName);
 

@@ -81,7 +81,9 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             return null;
         if (now >= HeldUntil && RefusesFrom == long.MaxValue)
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstPatienceMs : PatienceMs);
-        _askAt = now + RetryMs;
+
+        // Counted from now, renewals as frequent as retries would drift off the beat.
+        _askAt = now < HeldUntil ? Beat.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
 

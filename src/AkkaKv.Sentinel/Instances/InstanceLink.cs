@@ -265,7 +265,7 @@ internal sealed class InstanceLink
         _ => false,
     };
 
-    private long PingPeriodMs => Math.Clamp(_monitor.Settings.DownAfterMs / 5, 10, _monitor.Timings.PingPeriodMs);
+    private long PingPeriodMs => _monitor.PingPeriodMs;
 
     private long ConnectTimeoutMs => Math.Clamp(_monitor.Patience.LimitMs / 2, 50, _monitor.Timings.ConnectTimeoutMs);
 

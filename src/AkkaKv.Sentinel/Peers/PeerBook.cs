@@ -19,9 +19,10 @@ internal sealed class PeerBook(
 
     public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextBeat(_lastSentAt, PeriodMs);
 
+    /// <summary>Hellos leave together with the PINGs, so that a sentinel wakes once for both.</summary>
     private long PeriodMs => failover.Phase == FailoverPhase.Leading
         ? Math.Min(LeadingHelloPeriodMs, monitor.HelloPeriodMs)
-        : monitor.HelloPeriodMs;
+        : Math.Min(monitor.PingPeriodMs, monitor.HelloPeriodMs);
 
     /// <summary>A sentinel was found by gossip or spoke for the first time.</summary>
     public PeerSentinel? Meet(string id, HostPort address)

@@ -26,6 +26,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         akka.actor.default-dispatcher { type = ${simulated}, inline = off }
         akka.actor.internal-dispatcher { type = ${simulated}, inline = off }
         akkakv.keyspace-dispatcher { type = ${simulated}, inline = on }
+        akkakv.sentinel-dispatcher { type = ${simulated}, inline = off }
         akkakv.monitor-dispatcher { type = ${simulated}, inline = on }
         """).WithFallback(ActorSystemConfiguration.Defaults).WithFallback(ConfigurationFactory.Default());
 

@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+using Akka.Dispatch.SysMsg;
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Actors.Dispatch;
+
+/// <summary>
+/// Runs one sentinel's actor. It only passes heartbeats on, so they are handled on the thread that brings them. Any other message may wait for a disk, a name server or a new process:
+/// while one may be in the mailbox, the actor runs on the thread pool.
+/// </summary>
+internal sealed class SentinelDispatcher : MessageDispatcher
+{
+    private readonly ThreadLocal<InlineDispatcher.Trampoline> _trampoline = new(() => new InlineDispatcher.Trampoline());
+    private readonly Lock _gate = new();
+    private volatile bool _mayWait = true;
+
+    /// <summary>The thread is chosen anew for each message. Without the deadline, a mailbox runs one message more than the throughput.</summary>
+    public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
+
+    /// <inheritdoc/>
+    public override void Dispatch(ActorCell cell, Envelope envelope)
+    {
+        if (envelope.Message is not (TellPeers or TellPeer) && !HeartbeatLinks.Carries(envelope.Message))
+        {
+            lock (_gate)
+            {
+                _mayWait = true;
+                base.Dispatch(cell, envelope);
+            }
+            return;
+        }
+
+        if (_mayWait)
+        {
+            lock (_gate)
+                _mayWait = cell.HasMessages;
+        }
+        base.Dispatch(cell, envelope);
+    }
+
+    /// <inheritdoc/>
+    public override void SystemDispatch(ActorCell cell, SystemMessage message)
+    {
+        lock (_gate)
+        {
+            _mayWait = true;
+            base.SystemDispatch(cell, message);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void ExecuteTask(IRunnable run)
+    {
+        if (_mayWait)
+            ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
+        else
+            _trampoline.Value!.Run(run);
+    }
+
+    /// <inheritdoc/>
+    protected override void Shutdown()
+    {
+        // Owns no threads.
+    }
+}
+
+/// <summary>Makes the <see cref="SentinelDispatcher"/> selectable in HOCON. Each actor gets its own.</summary>
+public sealed class SentinelDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites) : MessageDispatcherConfigurator(config, prerequisites)
+{
+    /// <inheritdoc/>
+    public override MessageDispatcher Dispatcher() => new SentinelDispatcher(this);
+}

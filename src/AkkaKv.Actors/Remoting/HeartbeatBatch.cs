@@ -1,0 +1,48 @@
+namespace AkkaKv.Actors.Remoting;
+
+/// <summary>
+/// While one is open, the heartbeat frames that this thread writes are held, and then leave in one packet for each node: the hellos about a hundred shards wake a peer once.
+/// Nothing that waits may run meanwhile.
+/// </summary>
+internal readonly ref struct HeartbeatBatch
+{
+    [ThreadStatic]
+    private static List<NodeAssociation>? _held;
+
+    [ThreadStatic]
+    private static bool _isOpen;
+
+    private readonly bool _isOutermost;
+
+    private HeartbeatBatch(bool isOutermost) => _isOutermost = isOutermost;
+
+    /// <summary>Opens one on the calling thread.</summary>
+    public static HeartbeatBatch Open()
+    {
+        var batch = new HeartbeatBatch(isOutermost: !_isOpen);
+        _isOpen = true;
+        return batch;
+    }
+
+    /// <summary>Flushes a connection at the end of the thread's batch, or now if it has none.</summary>
+    public static void Flush(NodeAssociation connection)
+    {
+        if (_isOpen)
+            (_held ??= []).Add(connection);
+        else
+            connection.Flush();
+    }
+
+    /// <summary>Sends what was held.</summary>
+    public void Dispose()
+    {
+        if (!_isOutermost)
+            return;
+        _isOpen = false;
+        while (_held is [.., var connection] held)
+        {
+            held.RemoveAt(held.Count - 1);
+            connection.Flush();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Text;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Serialization;
+
+namespace AkkaKv.Actors.Remoting;
+
+/// <summary>
+/// Encodes and delivers the heartbeat frames of one connection: a zero byte, with which no frame of Akka.Remote begins; the line <c>receiver#uid sender#uid serializer manifest</c>;
+/// and the message in its usual layout. Both actors are directly below <c>/user</c>.
+/// </summary>
+/// <remarks>A connection sees the same few headers again and again, so each is built or resolved once. Any thread may encode; one at a time delivers.</remarks>
+internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
+{
+    private const int RoutesMax = 32;
+    private const int HeaderLengthMax = 256;
+
+    private volatile Outbound[] _outbound = [];
+    private Inbound[] _inbound = [];
+
+    /// <summary>Says that a node takes these frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.</summary>
+    public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
+
+    /// <summary>Whether a frame is one of these.</summary>
+    public static bool IsOne(ReadOnlySpan<byte> frame) => frame[0] == 0;
+
+    /// <summary>Whether a frame can name this actor.</summary>
+    public static bool CanName(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
+
+    /// <summary>Returns null if the sender cannot be named. The uid 0 means any actor of that name.</summary>
+    public byte[]? Encode(string receiver, long uid, object message, IActorRef? sender)
+    {
+        foreach (var route in _outbound)
+        {
+            if (route.Type == message.GetType() && ReferenceEquals(route.Sender, sender) && route.Uid == uid && route.Receiver == receiver && route.Manifest == route.Serializer.Manifest(message))
+                return [.. route.Header, .. route.Serializer.ToBinary(message)];
+        }
+
+        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanName(from) || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
+            return null;
+        var manifest = serializer.Manifest(message);
+        var header = Encoding.UTF8.GetBytes(FormattableString.Invariant($"\0{receiver}#{uid} {from.Name}#{from.Uid} {serializer.Identifier} {manifest}\n"));
+        _outbound = [.. _outbound.TakeLast(RoutesMax), new Outbound(receiver, uid, sender, message.GetType(), serializer, manifest, header)];
+        return [.. header, .. serializer.ToBinary(message)];
+    }
+
+    /// <summary>Tells a frame's message to its receiver. As in Akka.Remote, a message that cannot be read costs only itself: it may be of a later version.</summary>
+    public void Deliver(ReadOnlySpan<byte> frame)
+    {
+        try
+        {
+            if (FindRoute(frame) is not { } route)
+                return;
+            var body = frame[route.Header.Length..];
+            if (route.LastMessage is null || !body.SequenceEqual(route.LastBody))
+            {
+                var bytes = body.ToArray();
+                (route.LastMessage, route.LastBody) = (system.Serialization.Deserialize(bytes, route.Serializer, route.Manifest), bytes);
+            }
+            route.Receiver.Tell(route.LastMessage, route.Sender);
+        }
+        catch (Exception e)
+        {
+            system.Log.Warning("A message from node {0} cannot be read and is dropped: {1}", node, e.Message);
+        }
+    }
+
+    private Inbound? FindRoute(ReadOnlySpan<byte> frame)
+    {
+        foreach (var known in _inbound)
+        {
+            if (frame.StartsWith(known.Header))
+                return known;
+        }
+
+        var end = frame.IndexOf((byte)'\n');
+        if (end is < 0 or > HeaderLengthMax || Encoding.UTF8.GetString(frame[1..end]).Split(' ') is not [var to, var from, var serializer, var manifest])
+            throw new InvalidDataException("its header is malformed");
+
+        // The actor may not have started yet, so its absence is not remembered.
+        var receiver = system.Guardian.GetChild([to]);
+        if (receiver.IsNobody())
+            return null;
+        var route = new Inbound(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"), int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
+        _inbound = [.. _inbound.TakeLast(RoutesMax), route];
+        return route;
+    }
+
+    private sealed record Outbound(string Receiver, long Uid, IActorRef Sender, Type Type, SerializerWithStringManifest Serializer, string Manifest, byte[] Header);
+
+    private sealed record Inbound(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
+    {
+        /// <summary>Messages are immutable, and most repeat the one before.</summary>
+        public object? LastMessage { get; set; }
+
+        public byte[] LastBody { get; set; } = [];
+    }
+}

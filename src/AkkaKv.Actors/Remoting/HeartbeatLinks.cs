@@ -1,0 +1,27 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Actors.Remoting;
+
+/// <summary>The <see cref="HeartbeatLink"/> of an actor system to each other node.</summary>
+internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
+{
+    private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
+
+    /// <summary>Those of an actor system.</summary>
+    public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, Provider>();
+
+    /// <summary>Whether heartbeats carry a message: the small ones that are repeated at rest, and those that a failover mixes with them.</summary>
+    public static bool Carries(object message) =>
+        message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or MasterLeaves or KeyspaceAtWork or ShardLoadTold or MembershipAsked;
+
+    /// <summary>The link to a node, by the address that its actors have.</summary>
+    public HeartbeatLink To(Address node) => _links.GetOrAdd(node, static (node, system) => new HeartbeatLink(system, node), system);
+
+    private sealed class Provider : ExtensionIdProvider<HeartbeatLinks>
+    {
+        public override HeartbeatLinks CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,43 @@
+using Akka.Actor;
+using Akka.TestKit.Xunit2;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>Which thread runs a sentinel's actor.</summary>
+public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration.Defaults)
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    private static readonly ThreadLocal<bool> IsTelling = new();
+
+    [Fact]
+    public async Task A_heartbeat_is_handled_on_the_thread_that_brings_it_and_what_follows_from_it_is_not()
+    {
+        var actor = Sys.ActorOf(Props.Create(() => new Reporter(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
+
+        // The pool runs the actor until it has started.
+        await AwaitConditionAsync(
+            async () =>
+            {
+                IsTelling.Value = true;
+                actor.Tell(new LeaseReturned("mymaster", "run", 1));
+                IsTelling.Value = false;
+                var wasInline = await ExpectMsgAsync<bool>(Deadline);
+                await ExpectMsgAsync(false, Deadline);
+                return wasInline;
+            },
+            Deadline,
+            TimeSpan.FromMilliseconds(10));
+    }
+
+    private sealed class Reporter(IActorRef test) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            test.Tell(IsTelling.Value);
+            if (message is LeaseMessage)
+                Self.Tell("may wait");
+        }
+    }
+}
