@@ -75,6 +75,10 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         return ScriptDigest.TryParse(digits, out ScriptDigest digest) && Find(digest) is { } script ? _foundLast = script : null;
     }
 
+    /// <summary>The script with this text; null if there is none. Comparing with the last one costs far less than a digest.</summary>
+    public CachedScript? FindBySource(ReadOnlySpan<byte> source) =>
+        _foundLast is { } last && source.SequenceEqual(last.Source) ? last : _foundLast = Find(ScriptDigest.Of(source));
+
     /// <summary>Compiles a script and keeps it. Returns null and what is wrong with it if it is none.</summary>
     public CachedScript? Add(ScriptDigest digest, ReadOnlySpan<byte> source, out string? error)
     {

@@ -61,6 +61,8 @@ internal sealed unsafe class LuaAllocator : IDisposable
         }
     }
 
+    // The runtime never compiles an entry point for native code again, so it would stay the slower precompiled code.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void* Reallocate(Heap* heap, void* block, nuint oldSize, nuint newSize)
     {
@@ -68,8 +70,12 @@ internal sealed unsafe class LuaAllocator : IDisposable
         nuint released = block is null ? 0 : oldSize;
         if (newSize == 0)
         {
-            heap->UsedBytes -= (long)released;
-            heap->Free(block, released);
+            if (block is not null)
+            {
+                heap->UsedBytes -= (long)released;
+                heap->Free(block, released);
+            }
+
             return null;
         }
 
@@ -80,7 +86,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
             return null;
         }
 
-        void* moved = heap->Move(block, released, newSize);
+        void* moved = block is null ? heap->Take(newSize) : heap->Move(block, released, newSize);
         if (moved is not null)
         {
             heap->UsedBytes = used;
@@ -101,11 +107,6 @@ internal sealed unsafe class LuaAllocator : IDisposable
 
         public void* Move(void* block, nuint oldSize, nuint newSize)
         {
-            if (block is null)
-            {
-                return Take(newSize);
-            }
-
             bool isInArena = IsInArena(block);
             if (!isInArena && newSize > LargestSmall)
             {
@@ -129,11 +130,12 @@ internal sealed unsafe class LuaAllocator : IDisposable
             return moved;
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Free(void* block, nuint size)
         {
             if (!IsInArena(block))
             {
-                NativeMemory.Free(block);
+                FreeLarge(block);
                 return;
             }
 
@@ -142,8 +144,13 @@ internal sealed unsafe class LuaAllocator : IDisposable
             _free[sizeClass] = (nint)block;
         }
 
+        /// <summary>Inlined, its call into the C library would cost every caller a transition frame.</summary>
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        private static void FreeLarge(void* block) => NativeMemory.Free(block);
+
         private static int ClassOf(nuint size) => (int)((size + Step - 1) / Step);
 
+        [MethodImpl(MethodImplOptions.NoInlining)]
         private static void* TryReallocate(void* block, nuint size)
         {
             try
@@ -158,7 +165,8 @@ internal sealed unsafe class LuaAllocator : IDisposable
 
         private readonly bool IsInArena(void* block) => (nuint)((byte*)block - Arena) < ArenaBytes;
 
-        private void* Take(nuint size)
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void* Take(nuint size)
         {
             if (size > LargestSmall)
             {

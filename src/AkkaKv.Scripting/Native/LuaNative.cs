@@ -120,6 +120,18 @@ internal static unsafe partial class LuaNative
         return new ReadOnlySpan<byte>(bytes, checked((int)length));
     }
 
+    [LibraryImport(Library, EntryPoint = "lua_tolstring")]
+    [SuppressGCTransition]
+    private static partial byte* ReadString(nint state, int index, nuint* length);
+
+    /// <summary>As <see cref="ToBytes"/>, where the value is known to be a string: nothing is allocated then.</summary>
+    public static ReadOnlySpan<byte> BytesOfString(nint state, int index)
+    {
+        nuint length;
+        byte* bytes = ReadString(state, index, &length);
+        return new ReadOnlySpan<byte>(bytes, checked((int)length));
+    }
+
     [LibraryImport(Library, EntryPoint = "lua_touserdata")]
     [SuppressGCTransition]
     public static partial nint ToUserData(nint state, int index);

@@ -187,7 +187,7 @@ internal static unsafe class HostFunctions
             switch (Type(state, i))
             {
                 case LuaType.String:
-                    request.Add(ToBytes(state, i));
+                    request.Add(BytesOfString(state, i));
                     break;
                 case LuaType.Number:
                     // Redis writes all 17 digits, not the 14 of Lua.

@@ -247,7 +247,8 @@ public sealed class LuaRuntime : IDisposable
         Debug.Assert(GetTop(_state) == 0, "A script begins while another one runs.");
         KillReason = null;
         Failure = null;
-        CheckStack(_state, 10);
+
+        // An empty stack has room for 20 values.
         RawGetIndex(_state, RegistryIndex, _handler);
         RawGetIndex(_state, RegistryIndex, reference);
     }
@@ -327,7 +328,8 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>Whether the table on top is a command's error, which was counted when the command failed.</summary>
     private bool IsCountedError()
     {
-        bool isCounted = Field("ignore_error_stats_update") is LuaType.Boolean && ToBoolean(_state, -1) != 0;
+        PushBytes(_state, "ignore_error_stats_update"u8);
+        bool isCounted = RawGet(_state, -2) is LuaType.Boolean && ToBoolean(_state, -1) != 0;
         Pop(_state, 1);
         return isCounted;
     }

@@ -17,11 +17,10 @@ internal static class EvalCommands
         }
 
         ScriptEngine scripts = context.Engine.Scripts;
-        ScriptDigest digest = ScriptDigest.Of(context.Args[1]);
-        CachedScript? script = scripts.Cache.Find(digest);
+        CachedScript? script = scripts.Cache.FindBySource(context.Args[1]);
         if (script is null)
         {
-            script = scripts.Cache.Add(digest, context.Args[1], out string? error);
+            script = scripts.Cache.Add(ScriptDigest.Of(context.Args[1]), context.Args[1], out string? error);
             if (script is null)
             {
                 context.Reply.Error(error!);
