@@ -287,6 +287,9 @@ public sealed class CommandEngine : IDisposable
     /// <returns>The number of the request before which to look ahead again.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
+    /// <summary>The same for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/> holds.</summary>
+    public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
+
     /// <inheritdoc cref="Execution.LookAhead.AtKeys"/>
     internal int LookAhead(Database database, in Arguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
 
@@ -376,10 +379,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Something was done in so much time: remembered if it was long.</summary>
     public void ObserveLatency(string name, long nanoseconds, long nowMs)
     {
-        long milliseconds = nanoseconds / 1_000_000;
-        if (Settings.LatencyMonitorThresholdMs > 0 && milliseconds >= Settings.LatencyMonitorThresholdMs)
+        if (Settings.LatencyMonitorThresholdMs > 0 && nanoseconds / 1_000_000 >= Settings.LatencyMonitorThresholdMs)
         {
-            LatencyMonitor.Add(name, milliseconds, nowMs);
+            LatencyMonitor.Add(name, nanoseconds / 1_000_000, nowMs);
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Protocol;
 
 /// <summary>One argument's place, relative to the first byte of its request.</summary>
@@ -41,13 +43,10 @@ public readonly struct Arguments
     /// <summary>The argument at <paramref name="index"/>; 0 is the command name.</summary>
     public ReadOnlySpan<byte> this[int index]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
-            if ((uint)index >= (uint)Count)
-            {
-                throw new ArgumentOutOfRangeException(nameof(index));
-            }
-
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
             ref readonly ArgumentRange range = ref _ranges[_first + index];
             if (range.Offset < 0)
             {
@@ -63,6 +62,9 @@ public readonly struct Arguments
     /// without encoding it again; empty when it came as an inline command, or not in one piece.
     /// </summary>
     public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start, _rawLength);
+
+    /// <summary>The length of <see cref="Raw"/>.</summary>
+    public int RawLength => _rawLength;
 
     /// <summary>The sum of the lengths of all arguments in bytes.</summary>
     public long TotalLength

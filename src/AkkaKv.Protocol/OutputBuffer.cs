@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
@@ -35,6 +36,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     public bool IsSingleSegment => ReferenceEquals(_head, _tail);
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Advance(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
@@ -58,6 +60,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     }
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> GetSpan(int sizeHint = 0)
     {
         OutputSegment tail = TailWithRoom(sizeHint);
@@ -212,6 +215,12 @@ public sealed class OutputBuffer : IBufferWriter<byte>
             return;
         }
 
+        if (first.Next is null)
+        {
+            (first.Start, first.End, Length) = (0, 0, 0);
+            return;
+        }
+
         _head = first.Next;
         Clear();
         first.Next = null;
@@ -272,14 +281,12 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     /// <summary>The longest header that fits a gap: a type byte, 20 digits, a line end.</summary>
     internal const int GapSize = 24;
 
-    private OutputSegment TailWithRoom(int sizeHint)
-    {
-        OutputSegment? tail = _tail;
-        if (tail is not null && tail.Free >= Math.Max(sizeHint, 1))
-        {
-            return tail;
-        }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private OutputSegment TailWithRoom(int sizeHint) => _tail is { } tail && tail.Free >= Math.Max(sizeHint, 1) ? tail : AddTail(sizeHint);
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private OutputSegment AddTail(int sizeHint)
+    {
         OutputSegment added = sizeHint <= OutputSegmentPool.SegmentSize
             ? OutputSegmentPool.Take()
             : OutputSegment.OfSize(sizeHint);

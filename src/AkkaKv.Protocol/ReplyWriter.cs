@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Protocol;
 
@@ -262,6 +263,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     }
 
     /// <summary>Bytes that already are one or more complete replies.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Literal(ReadOnlySpan<byte> reply)
     {
         if (Muted)
@@ -269,7 +271,7 @@ public sealed class ReplyWriter(OutputBuffer output)
             return;
         }
 
-        reply.CopyTo(reply.Length <= ItemMax ? Output.GetSpan(ItemMax) : Output.GetSpan(reply.Length));
+        reply.CopyTo(Output.GetSpan(Math.Max(ItemMax, reply.Length)));
         Output.Advance(reply.Length);
     }
 
@@ -367,6 +369,16 @@ public sealed class ReplyWriter(OutputBuffer output)
             span[2] = (byte)'\r';
             span[3] = (byte)'\n';
             return 4;
+        }
+
+        if ((ulong)number < 100)
+        {
+            (uint tens, uint ones) = Math.DivRem((uint)number, 10);
+            span[4] = (byte)'\n';
+            span[3] = (byte)'\r';
+            span[2] = (byte)('0' + ones);
+            span[1] = (byte)('0' + tens);
+            return 5;
         }
 
         Utf8Formatter.TryFormat(number, span[1..], out int digits);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Protocol;
 
 /// <summary>
@@ -20,13 +22,10 @@ public sealed class RequestBatch
     /// <summary>The request at <paramref name="index"/>, in the order of arrival.</summary>
     public Arguments this[int index]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
-            if ((uint)index >= (uint)Count)
-            {
-                throw new ArgumentOutOfRangeException(nameof(index));
-            }
-
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
             ref readonly Request request = ref _requests[index];
             return new Arguments(_buffer, _ranges, request.FirstRange, request.RangeCount, request.Start, request.RawLength);
         }
@@ -61,6 +60,7 @@ public sealed class RequestBatch
         _buffer = buffer;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void AddRange(int offset, int length)
     {
         if (_rangeCount == _ranges.Length)
@@ -82,11 +82,25 @@ public sealed class RequestBatch
         _rangeCount += ranges.Length;
     }
 
+    /// <summary>Adds <paramref name="count"/> ranges for the caller to fill. Empty, and nothing added, if there is no room for them yet.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal Span<ArgumentRange> TryAddRanges(int count)
+    {
+        if (_ranges.Length - _rangeCount < count)
+        {
+            return default;
+        }
+
+        _rangeCount += count;
+        return _ranges.AsSpan(_rangeCount - count, count);
+    }
+
     /// <summary>The ranges added since <paramref name="firstRange"/>, which the parser takes back when their request is not complete.</summary>
     internal ReadOnlySpan<ArgumentRange> RangesFrom(int firstRange) => _ranges.AsSpan(firstRange, _rangeCount - firstRange);
 
     internal void DropRangesFrom(int firstRange) => _rangeCount = firstRange;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void AddRequest(int firstRange, int start, int rawLength)
     {
         if (Count == _requests.Length)

@@ -102,8 +102,14 @@ public sealed class RequestParser
         consumed = start;
         BytesNeeded = 0;
         AwaitedLength = 0;
+        bool allowsShort = !Unauthenticated && BulkLengthMax >= ShortRequests.NumberMax && MultibulkMax >= ShortRequests.NumberMax;
         while (consumed < end)
         {
+            if (allowsShort && !_inRequest && (consumed = ShortRequests.Parse(bytes, consumed, batch)) == end)
+            {
+                break;
+            }
+
             ParseStatus status = _inRequest || bytes[consumed] == '*'
                 ? ParseArray(bytes, batch, ref consumed)
                 : ParseInline(buffer.AsSpan(0, end), batch, ref consumed);

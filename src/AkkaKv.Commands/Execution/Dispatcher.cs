@@ -16,7 +16,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
     public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
     {
         CommandRow? row = session.Commands.Find(request[0]) ?? NodeCommands.Find(session, request);
-        if (row is { Subcommands.Count: > 0 } && request.Count > 1)
+        if (row is { HasSubcommands: true } && request.Count > 1)
         {
             CommandRow container = row;
             row = container.FindSubcommand(request[1]);

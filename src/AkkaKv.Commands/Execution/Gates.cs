@@ -101,17 +101,18 @@ internal sealed class Gates
 
         // What the system will not give is refused before the command has begun to change anything.
         if ((any & CommandFlags.DenyOom) != 0
-            && (_engine.Store.IsShortOfMemory || (request.Raw.Length >= HugeRequest && !_engine.Store.CanTake(request.Raw.Length))))
+            && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanTake(request.RawLength))))
         {
             return ErrorText.NoMemory;
         }
 
-        if (_engine.Server.RefusesWrites && !fromMaster && !replication.IsReplica && ((any & CommandFlags.Write) != 0 || row == _engine.PingRow))
+        bool needsDisk = !fromMaster && ((any & CommandFlags.Write) != 0 || row == _engine.PingRow);
+        if (needsDisk && _engine.Server.RefusesWrites && !replication.IsReplica)
         {
             return ErrorText.SavingFails;
         }
 
-        if (_engine.Server.AofWriteError is { } aofError && !fromMaster && !replication.IsReplica && ((any & CommandFlags.Write) != 0 || row == _engine.PingRow))
+        if (needsDisk && _engine.Server.AofWriteError is { } aofError && !replication.IsReplica)
         {
             return Encoding.UTF8.GetBytes(aofError);
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
@@ -23,22 +24,32 @@ internal sealed class LookAhead(CommandEngine engine)
             return end;
         }
 
-        int endOfSame = FindEndOfSame(batch, first, end);
-        if (endOfSame - first > 1 && TryElements(database, commands, batch, first, endOfSame))
+        return first + AtSeveral(database, commands, batch, first, end - first);
+    }
+
+    /// <summary>Looks ahead at up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many of them it has covered.</summary>
+    public int At(Database database, CommandTable commands, ReadOnlySpan<Arguments> requests)
+    {
+        if (requests.Length < 2)
         {
-            return endOfSame;
+            return requests.Length;
+        }
+
+        CommandRow? row = commands.Find(requests[0][0]);
+        if (row is { Touches: not TouchedElements.Unknown } && CountSame(requests) is > 1 and int same && TryElements(database, row.Touches, requests[..same]))
+        {
+            return same;
         }
 
         if (!KeyPrefetch.IsWorthwhile(database))
         {
-            return end;
+            return requests.Length;
         }
 
         // Most commands have their first key here, and scripts behind their name and the number of keys; where it is something else, a line is loaded in vain.
-        int position = commands.Find(batch[first][0]) is { } row && row.Has(CommandFlags.RunsScript) ? 3 : 1;
-        for (int i = first; i < end; i++)
+        int position = row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
+        foreach (ref readonly Arguments request in requests)
         {
-            Arguments request = batch[i];
             if (request.Count > position)
             {
                 _keys.TryAdd(database, request[position]);
@@ -46,7 +57,7 @@ internal sealed class LookAhead(CommandEngine engine)
         }
 
         _keys.Load(database);
-        return end;
+        return requests.Length;
     }
 
     /// <summary>
@@ -70,34 +81,36 @@ internal sealed class LookAhead(CommandEngine engine)
         return next;
     }
 
-    /// <summary>Where the requests end that have the command and the first argument of request <paramref name="first"/>.</summary>
-    private static int FindEndOfSame(RequestBatch batch, int first, int end)
+    /// <summary>How many requests in a row have the command and the first argument of the first.</summary>
+    private static int CountSame(ReadOnlySpan<Arguments> requests)
     {
-        Arguments request = batch[first];
-        if (request.Count < 2)
+        ref readonly Arguments first = ref requests[0];
+        int count = 0;
+        while (count < requests.Length && requests[count] is { Count: > 1 } other && other[1].SequenceEqual(first[1]) && other[0].SequenceEqual(first[0]))
         {
-            return first;
+            count++;
         }
 
-        int next = first + 1;
-        while (next < end && batch[next] is { Count: > 1 } other && other[1].SequenceEqual(request[1]) && other[0].SequenceEqual(request[0]))
-        {
-            next++;
-        }
-
-        return next;
+        return count;
     }
 
-    /// <summary>Looks ahead at requests of one command on one key. False if its value is not large, or the command does not tell what it will touch.</summary>
-    private bool TryElements(Database database, CommandTable commands, RequestBatch batch, int first, int end)
+    /// <summary>A method of its own, so that a single request does not pay for clearing the room.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {
-        TouchedElements touched = commands.Find(batch[first][0])?.Touches ?? TouchedElements.Unknown;
-        if (touched == TouchedElements.Unknown)
+        var requests = new UpcomingRequests();
+        for (int i = 0; i < count; i++)
         {
-            return false;
+            requests[i] = batch[first + i];
         }
 
-        Entry entry = database.Find(batch[first][1]);
+        return At(database, commands, requests[..count]);
+    }
+
+    /// <summary>Looks ahead at requests of one command on one key. False if its value is not large.</summary>
+    private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<Arguments> requests)
+    {
+        Entry entry = database.Find(requests[0][1]);
         if (!ElementPrefetch.IsWorthwhile(entry))
         {
             return false;
@@ -106,10 +119,10 @@ internal sealed class LookAhead(CommandEngine engine)
         switch (touched)
         {
             case TouchedElements.Lowest or TouchedElements.Highest:
-                ElementPrefetch.LoadEnd(database, entry, end - first, touched == TouchedElements.Highest);
+                ElementPrefetch.LoadEnd(database, entry, requests.Length, touched == TouchedElements.Highest);
                 break;
             case TouchedElements.Random:
-                Span<ulong> draws = _draws.AsSpan(0, end - first);
+                Span<ulong> draws = _draws.AsSpan(0, requests.Length);
                 for (int i = 0; i < draws.Length; i++)
                 {
                     draws[i] = engine.Random.Peek(i + 1);
@@ -118,9 +131,8 @@ internal sealed class LookAhead(CommandEngine engine)
                 ElementPrefetch.LoadRandom(database, entry, draws);
                 break;
             default:
-                for (int i = first; i < end; i++)
+                foreach (ref readonly Arguments request in requests)
                 {
-                    Arguments request = batch[i];
                     _elements.TryAdd(database, entry, request[touched == TouchedElements.Named ? Math.Min(2, request.Count - 1) : request.Count - 1]);
                 }
 

@@ -198,6 +198,14 @@ public sealed class Propagation
     /// <summary>The command is done; <paramref name="changed"/>: it changed something.</summary>
     internal void EndCommand(CommandRow row, in Arguments request, int database, bool changed)
     {
+        if (_mode != Mode.IfChanged || _pendingCount > 0 || (changed && IsEnabled))
+        {
+            Propagate(row, request, database, changed);
+        }
+    }
+
+    private void Propagate(CommandRow row, in Arguments request, int database, bool changed)
+    {
         bool verbatim = IsEnabled && (_mode is Mode.Always or Mode.ToReplicas || (_mode == Mode.IfChanged && changed));
         ReadOnlySpan<byte> otherName = verbatim && _areRenamed ? NameUnlessCalledByIt(row, request) : default;
         if (verbatim && !_grouping && _pendingCount == 0)

@@ -14,7 +14,7 @@ internal readonly record struct CallCost(long Nanoseconds, long RequestBytes, lo
     private const int LineEndBytes = 2;
 
     /// <summary>The size of a request as a RESP array, also if it came inline or in pieces.</summary>
-    public static long SizeOf(in Arguments request) => request.Raw.Length is > 0 and int length ? length : EncodedSize(request);
+    public static long SizeOf(in Arguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
 
     private static long EncodedSize(in Arguments request)
     {

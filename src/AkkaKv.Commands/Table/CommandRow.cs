@@ -26,6 +26,7 @@ public sealed class CommandRow
         _flags = flags;
         _flagsOfRedis8 = flags;
         Handler = handler;
+        IsServed = handler is not null;
         RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
         IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
         IsAboutData = IsDataCommand || name == "exec";
@@ -104,7 +105,19 @@ public sealed class CommandRow
     public CommandHandler? Handler { get; }
 
     /// <summary>The rows of a container's subcommands.</summary>
-    public IReadOnlyList<CommandRow> Subcommands { get; init; } = [];
+    public IReadOnlyList<CommandRow> Subcommands
+    {
+        get;
+        init
+        {
+            field = value;
+            HasSubcommands = value.Count > 0;
+            IsServed = Handler is not null || value.Any(subcommand => subcommand.Handler is not null);
+        }
+    } = [];
+
+    /// <summary>Whether it is a container.</summary>
+    public bool HasSubcommands { get; private init; }
 
     /// <summary>The container of a subcommand.</summary>
     public CommandRow? Parent { get; private set; }
@@ -113,7 +126,7 @@ public sealed class CommandRow
     public int Id { get; private set; } = -1;
 
     /// <summary>Whether clients can run it: it, or one of its subcommands, has a handler.</summary>
-    public bool IsServed => Handler is not null || Subcommands.Any(subcommand => subcommand.Handler is not null);
+    public bool IsServed { get; private init; }
 
     /// <summary>All categories: those of the row and those that follow from its flags, as Redis derives them.</summary>
     public AclCategories AllCategories

@@ -7,10 +7,11 @@ namespace AkkaKv.Commands.Table;
 /// </summary>
 public sealed class CommandTable
 {
-    private const int SlotCount = 1024;
+    private const int SlotBits = 10;
+    private const int SlotCount = 1 << SlotBits;
 
     /// <summary>The rows by the names by which clients call them. What a command is called and what it is are two things: see <see cref="Renamed"/>.</summary>
-    private readonly (byte[] Name, CommandRow Row)[] _slots = new (byte[], CommandRow)[SlotCount];
+    private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
 
     private CommandTable(params ReadOnlySpan<(CommandGroup Group, CommandRow[] Rows)> groups)
     {
@@ -42,7 +43,7 @@ public sealed class CommandTable
     {
         IdCount = source.IdCount;
         Rows = name.Length > 0 ? source.Rows : [.. source.Rows.Where(row => row != renamed)];
-        foreach ((byte[] known, CommandRow row) in source._slots)
+        foreach ((_, byte[] known, CommandRow row) in source._slots)
         {
             if (row is not null && row != renamed)
             {
@@ -120,11 +121,12 @@ public sealed class CommandTable
     /// <summary>The row named <paramref name="name"/>, in any case, served or not; null if Redis has none.</summary>
     public CommandRow? Find(ReadOnlySpan<byte> name)
     {
-        uint slot = Hash(name);
+        ulong word = CommandName.WordOf(name);
+        uint slot = Hash(word);
         while (true)
         {
-            ref readonly (byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
-            if (named.Row is null || Ascii.EqualsIgnoreCase(named.Name, name))
+            ref readonly (ulong Word, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
+            if (named.Row is null || (named.Word == word && named.Name.Length == name.Length && (name.Length <= CommandName.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
             {
                 return named.Row;
             }
@@ -137,7 +139,7 @@ public sealed class CommandTable
     public CommandRow? FindForCall(in Protocol.Arguments request)
     {
         CommandRow? row = Find(request[0]);
-        if (row is { Subcommands.Count: > 0 } && request.Count > 1)
+        if (row is { HasSubcommands: true } && request.Count > 1)
         {
             return row.FindSubcommand(request[1]);
         }
@@ -160,23 +162,15 @@ public sealed class CommandTable
 
     private void Add(byte[] name, CommandRow row)
     {
-        uint slot = Hash(name);
+        ulong word = CommandName.WordOf(name);
+        uint slot = Hash(word);
         while (_slots[slot % SlotCount].Row is not null)
         {
             slot++;
         }
 
-        _slots[slot % SlotCount] = (name, row);
+        _slots[slot % SlotCount] = (word, name, row);
     }
 
-    private static uint Hash(ReadOnlySpan<byte> name)
-    {
-        uint hash = 2166136261;
-        foreach (byte value in name)
-        {
-            hash = (hash ^ (value | 0x20u)) * 16777619;
-        }
-
-        return hash;
-    }
+    private static uint Hash(ulong word) => (uint)((word * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
 }

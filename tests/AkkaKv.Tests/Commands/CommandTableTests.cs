@@ -12,6 +12,26 @@ public sealed class CommandTableTests
     [Fact]
     public void Every_row_has_its_own_id() => Assert.Equal(Table.IdCount, Table.RowsAndSubcommands.Select(row => row.Id).Distinct().Count());
 
+    [Theory]
+    [InlineData("get")]
+    [InlineData("zadd")]
+    [InlineData("eval_ro")]
+    [InlineData("restore-asking")]
+    public void A_name_is_found_in_any_case_and_with_no_other_change(string name)
+    {
+        for (int at = 0; at < name.Length; at++)
+        {
+            byte[] changed = Encoding.ASCII.GetBytes(name);
+            for (int value = 0; value <= byte.MaxValue; value++)
+            {
+                changed[at] = (byte)value;
+                Assert.Equal(Ascii.EqualsIgnoreCase(changed, name), Table.Find(changed)?.Name == name);
+            }
+        }
+
+        Assert.Null(Table.Find(Encoding.ASCII.GetBytes(name + name)));
+    }
+
     [Fact]
     public void Every_row_is_documented_and_consistent()
     {

@@ -1,0 +1,12 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Room on the stack for as many requests as <see cref="LookAhead"/> takes at once.</summary>
+[InlineArray(KeyPrefetch.KeysMax)]
+public struct UpcomingRequests
+{
+    private Arguments _first;
+}

@@ -1,0 +1,30 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Commands.Table;
+
+/// <summary>Packs a command's name into one word, so that looking it up needs no loop over its letters.</summary>
+internal static class CommandName
+{
+    /// <summary>Up to this length, names of the same length and word are equal but for their case.</summary>
+    public const int WholeLengthMax = sizeof(ulong);
+
+    private const ulong EachByte = 0x0101010101010101;
+
+    /// <summary>The first and the last four bytes, with ASCII letters in lower case.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static ulong WordOf(ReadOnlySpan<byte> name)
+    {
+        ulong word = name.Length switch
+        {
+            >= 4 => BinaryPrimitives.ReadUInt32LittleEndian(name) | ((ulong)BinaryPrimitives.ReadUInt32LittleEndian(name[^4..]) << 32),
+            > 0 => name[0] | ((ulong)name[name.Length / 2] << 8) | ((ulong)name[^1] << 16),
+            _ => 0,
+        };
+
+        // The sums carry into a byte's top bit from 'A' on, and after 'Z'.
+        ulong low = word & (0x7F * EachByte);
+        ulong capitals = (low + ((0x80 - 'A') * EachByte)) & ~(low + ((0x7F - 'Z') * EachByte)) & ~word & (0x80 * EachByte);
+        return word | (capitals >> 2);
+    }
+}
