@@ -11,6 +11,9 @@ public interface INetwork
     /// <summary>How many threads serve accepted sockets.</summary>
     int SocketThreads => 1;
 
+    /// <summary>Whether the calling thread has fetched events of other sockets that it has yet to deliver.</summary>
+    bool HasEventsLeft => false;
+
     /// <summary>Connects, and reports the result exactly once. The receiver owns the socket, so it must dispose one that it no longer wants.</summary>
     void Connect(ConnectRequest request, Action<ConnectResult> done);
 

@@ -43,6 +43,9 @@ public sealed class SystemNetwork : INetwork
     public int SocketThreads => Io.EpollLoop.Count;
 
     /// <inheritdoc/>
+    public bool HasEventsLeft => EpollLoop.HasEventsLeft;
+
+    /// <inheritdoc/>
     public bool TryAtEndOfRound(Action action) => Io.EpollLoop.TryAtEndOfRound(action);
 
     /// <inheritdoc/>

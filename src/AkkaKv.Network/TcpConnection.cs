@@ -179,27 +179,32 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Moves everything in <paramref name="output"/> to the send queue, in O(1), and starts sending if nothing is under way.</summary>
     public void Send(OutputBuffer output)
     {
-        if (output.Length == 0)
-            return;
+        if (output.Length > 0 && Enqueue(output))
+            SendLoop();
+    }
+
+    /// <summary>The first half of <see cref="Send"/>. If it returns true, nothing leaves until the caller calls <see cref="SendLoop"/>.</summary>
+    protected bool Enqueue(OutputBuffer output)
+    {
         lock (_sendLock)
         {
             if (IsClosed)
             {
                 output.Clear();
-                return;
+                return false;
             }
             if (_sendInProgress)
             {
                 output.MoveTo(_queued);
                 _held.Queued = _queued.Capacity;
                 _held.Tell();
-                return;
+                return false;
             }
             output.MoveTo(_sending);
             _held.Sending = _sending.Capacity;
             _sendInProgress = true;
         }
-        SendLoop();
+        return true;
     }
 
     /// <summary>What this connection's buffers hold is counted there from now on.</summary>
@@ -438,7 +443,8 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         InputEnd = unread;
     }
 
-    private void SendLoop()
+    /// <summary>Sends until the queue is empty or the socket is full. Only for the thread that has the right to send; see <see cref="Enqueue"/>.</summary>
+    protected void SendLoop()
     {
         int sent;
         do

@@ -27,7 +27,8 @@ public sealed class GatewayActor : HandlerActor
     public GatewayActor(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk)
     {
         var machine = Context.GetMachine();
-        var clients = new ClientContext(keyspace.AsMailbox(), Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers);
+        var mailbox = keyspace.AsMailbox();
+        var clients = new ClientContext(mailbox, Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers, new RequestRound(machine.Network, mailbox));
         _ports = new ClientPorts(settings, inForce, tls, machine.Network, clients, Context.GetActorLog().AsLog());
         Receive<Listen>(_ => OnListen());
         Receive<DataLoaded>(_ => OnDataLoaded());

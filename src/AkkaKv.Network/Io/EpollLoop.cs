@@ -65,6 +65,9 @@ public sealed unsafe class EpollLoop
         }
     }
 
+    /// <inheritdoc cref="INetwork.HasEventsLeft"/>
+    internal static bool HasEventsLeft => _round is { IsRelieved: false, HasUntold: true };
+
     /// <summary>Whether the calling thread serves the sockets of a loop.</summary>
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
@@ -147,6 +150,8 @@ public sealed unsafe class EpollLoop
 
         /// <summary>Whether another thread goes on in this one's place.</summary>
         public bool IsRelieved { get; set; }
+
+        public bool HasUntold => _next < _count;
 
         /// <summary>What is done when all events have been told.</summary>
         public Queue<Action> AtEnd { get; } = new();

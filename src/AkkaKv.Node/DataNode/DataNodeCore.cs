@@ -12,7 +12,7 @@ namespace AkkaKv.Node.DataNode;
 /// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its writes to the replicas and the
 /// append-only file, and by sending the replies that need not wait for them.
 /// </summary>
-internal sealed class DataNodeCore : IDisposable
+internal sealed class DataNodeCore : ITurns, IDisposable
 {
     private readonly DataNodeContext _context;
     private readonly DataNodeParts _parts;
@@ -52,6 +52,12 @@ internal sealed class DataNodeCore : IDisposable
     /// <remarks>A defect must not cost all data, as a restart of the actor would. It is logged, the client that met it is disconnected, and the node goes on.</remarks>
     public bool Receive(object message)
     {
+        if (message is RequestRound round)
+        {
+            round.Execute(_turn, this);
+            return true;
+        }
+
         var isKnown = true;
         try
         {
@@ -185,7 +191,8 @@ internal sealed class DataNodeCore : IDisposable
         return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank || isDismissed);
     }
 
-    private void ReportDefect(Exception defect, object message)
+    /// <inheritdoc/>
+    public void ReportDefect(Exception defect, object message)
     {
         if (message is ClientConnection client)
         {

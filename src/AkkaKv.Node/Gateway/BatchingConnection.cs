@@ -8,14 +8,14 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that message. The next bytes are read when
-/// the batch is done.
+/// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that message, unless it joins
+/// a <see cref="RequestRound"/>. The next bytes are read when the batch is done.
 /// </summary>
 /// <remarks>
 /// <see cref="_baton"/> decides which thread reads on. If the keyspace ran inline, the batch is done when Post returns and the socket's thread continues. Otherwise the thread that finishes the
 /// batch does.
 /// </remarks>
-internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace) : TcpConnection(socket, traffic)
+internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestRound round) : TcpConnection(socket, traffic)
 {
     private const int Posted = 0;
     private const int DoneDuringPost = 1;
@@ -23,6 +23,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
     /// <summary>Bytes of a request that must have arrived before one of its arguments is received elsewhere.</summary>
     private const int SentBeforeLarge = 16 * 1024;
+
+    /// <summary>A client that has sent more probably has more in its socket, and is read on at once.</summary>
+    private const int GatheredBytesMax = 15 * 1024;
 
     private readonly RequestParser _parser = new();
     private LargeValue? _large;
@@ -69,6 +72,17 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             Close();
             return false;
         }
+
+        var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
+        if (round.Takes(mayWait))
+        {
+            // This thread may run another client's long script before it comes back.
+            Volatile.Write(ref _baton, LeftToActor);
+            Volatile.Write(ref _hasBatch, 1);
+            JoinRound(mayWait);
+            return false;
+        }
+
         Volatile.Write(ref _baton, Posted);
         PostBatch();
         return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
@@ -90,6 +104,17 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         keyspace.Post(this);
     }
 
+    /// <summary>Adds the batch to the round.</summary>
+    protected abstract void JoinRound(bool mayWait);
+
+    /// <summary>In the keyspace: the request of a posted batch that has just one. No socket thread touches a batch before it is claimed and finished.</summary>
+    public bool TryPeekOnlyRequest(out Arguments request)
+    {
+        var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0 && Batch.Count == 1;
+        request = hasOne ? Batch[0] : default;
+        return hasOne;
+    }
+
     /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
 
@@ -103,7 +128,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     }
 
     /// <summary>The batch is answered. Receives on, unless the socket's thread is still there to do it.</summary>
-    protected void FinishBatch()
+    public void FinishBatch()
     {
         if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)
             ContinueReceiving();

@@ -26,6 +26,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private OutputGuard _output;
     private bool _sendsAtEnd;
     private HeldReplies? _held;
+    private long _changesBefore;
 
     /// <summary>See <see cref="DoubtOutput"/>.</summary>
     private bool _isInDoubt;
@@ -35,7 +36,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
     public ClientConnection(ConnectedSocket socket, ClientContext context)
-        : base(socket, context.Traffic, context.Keyspace) => _context = context;
+        : base(socket, context.Traffic, context.Keyspace, context.Round) => _context = context;
 
     /// <summary>The session of this connection. Only there once the keyspace has taken note of the connection.</summary>
     public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
@@ -63,6 +64,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return new(received + ElsewhereBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
         }
     }
+
+    private DeferredReplies Deferred => _context.Round.Replies;
 
     /// <summary>Announces the connection to the keyspace, which begins to receive.</summary>
     public void Open()
@@ -93,6 +96,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>On the keyspace's turn, inside a script that has run for long: answers the batch that waits for the script's end, if there is one.</summary>
     public void AnswerWhileBusy(KeyspaceTurn turn)
     {
+        Deferred.End();
+
         // Behind replies that wait for the disk nothing may be sent.
         if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
             return;
@@ -123,11 +128,35 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             SendAndClose(isAfterWrite, isAboutData);
             return;
         }
-        SendOutput(isAfterWrite, isAboutData);
+        if (PassOutput(isAfterWrite, isAboutData))
+        {
+            if (TryDefer())
+                return;
+            SendNow();
+        }
+
         if (_held is { IsWaiting: true } held)
             held.Then = HeldReplies.Next.Receive;
         else
             FinishBatch();
+    }
+
+    private bool TryDefer()
+    {
+        var session = Session;
+        if (!Deferred.AreTaken || session.Output.Length > DeferredReplies.BytesMax || _turn!.Limits.Of(session) != default || !Enqueue(session.Output))
+            return false;
+        Deferred.Add(this, needsLease: _turn.Engine.Propagation.Changes != _changesBefore);
+        return true;
+    }
+
+    /// <summary>Sends the replies that waited for the end of the round. The lease may have ended during another client's command; see <see cref="KeyspaceTurn.MayAnswer"/>.</summary>
+    public void SendDeferred(bool needsLease)
+    {
+        if (needsLease && !_turn!.MayAnswerLate())
+            Close();
+        if (!IsClosed)
+            SendLoop();
     }
 
     private void SendAndClose(bool isAfterWrite, bool isAboutData)
@@ -219,16 +248,23 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <param name="isAboutData">Whether it may tell of data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
     {
+        if (PassOutput(isAfterWrite, isAboutData))
+            SendNow();
+    }
+
+    /// <summary>Whether the session has output that may leave now. Output that must wait is held.</summary>
+    private bool PassOutput(bool isAfterWrite, bool isAboutData)
+    {
         _sendsAtEnd = false;
         var session = Session;
         if (session.Output.Length == 0 || _held is { IsWaiting: true })
-            return;
+            return false;
         if (session.Kind == SessionKind.Replica)
         {
             // A message that it subscribed to before it became a replica: it has no place in the stream.
             session.Output.Clear();
             Close();
-            return;
+            return false;
         }
 
         if (_isInDoubt)
@@ -238,11 +274,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
         else if (session.Kind != SessionKind.Normal || !IsHeldByGate(isAfterWrite, isAboutData))
         {
-            SendGuarded(session.Output);
-            return;
+            return true;
         }
 
         (_held ??= new HeldReplies()).Begin(session.Output);
+        return false;
     }
 
     private bool IsHeldByGate(bool isAfterWrite, bool isAboutData)
@@ -260,6 +296,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         if (output.Length == 0)
             return;
+        Deferred.Send();
         var session = Session;
         var limit = session.Kind == SessionKind.Normal ? _turn!.Limits.Of(session) : default;
         if (limit == default)
@@ -313,6 +350,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     void ISessionHost.Close(string reason)
     {
+        Deferred.Send();
         if (_held is { IsWaiting: true } held)
         {
             held.Then = HeldReplies.Next.Close;
@@ -329,7 +367,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendAndClose(isAfterWrite: true, isAboutData: true);
     }
 
-    void ISessionHost.Abort(string reason) => Close();
+    void ISessionHost.Abort(string reason)
+    {
+        Deferred.Send();
+        Close();
+    }
 
     void IKeyspaceWork.Execute(KeyspaceTurn turn)
     {
@@ -338,6 +380,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.Offered = Large;
+        _changesBefore = turn.Engine.Propagation.Changes;
         ExecuteBatch(turn);
         turn.Engine.Store.Offered = null;
         _executedFrom = -1;
@@ -414,6 +457,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     /// <inheritdoc/>
     protected override bool OnInput() => ReadBatch(_turn!.Engine, Session);
+
+    /// <inheritdoc/>
+    protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);
 
     /// <summary>What it waits for must not be given to nobody.</summary>
     protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));

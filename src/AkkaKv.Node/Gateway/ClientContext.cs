@@ -10,4 +10,5 @@ namespace AkkaKv.Node.Gateway;
 /// <param name="Desk">Serves them during a long script.</param>
 /// <param name="Clock">Measures turns and output limits.</param>
 /// <param name="Workers">Announce new connections to the keyspace.</param>
-internal sealed record ClientContext(IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyDesk Desk, IClock Clock, IWorkers Workers);
+/// <param name="Round">Gathers batches that arrive together.</param>
+internal sealed record ClientContext(IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyDesk Desk, IClock Clock, IWorkers Workers, RequestRound Round);

@@ -11,9 +11,13 @@ namespace AkkaKv.Simulation.Links;
 internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWorkers workers) : INetwork
 {
     private readonly List<Listener> _listeners = [];
+    private uint _eventQuestions;
 
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
     public Func<TcpEnd, bool> IsDefective { get; set; } = _ => false;
+
+    /// <summary>Mostly true in a socket's event, so that batches are gathered, end a round, and come alone.</summary>
+    public bool HasEventsLeft => life.IsInSocketEvent && ++_eventQuestions % 6 > 1;
 
     public void Connect(ConnectRequest request, Action<ConnectResult> done)
     {

@@ -129,7 +129,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     private MemorySocket Connect(string requests)
     {
         var socket = new MemorySocket();
-        var connection = new ClientConnection(socket, new ClientContext(_keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers()));
+        var connection = new ClientConnection(socket, new ClientContext(_keyspace, new Mailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(), new RequestRound(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);
         RunPosted();

@@ -1,0 +1,126 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>
+/// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. So the memory behind their keys is loaded
+/// together, and no system call evicts the engine's code from the caches between two commands.
+/// </summary>
+/// <remarks>
+/// Each batch still has its own turn, and its replies pass the same checks. A round never waits for input: it holds only what a socket thread has been told of already.
+/// </remarks>
+internal sealed class RequestRound
+{
+    /// <summary>With more, the first buffers would leave the caches before they are used.</summary>
+    private const int BatchesMax = KeyPrefetch.KeysMax;
+
+    private const int RequestsMax = 512;
+
+    /// <summary>After this time the replies leave, and other messages of the keyspace come before the remaining batches.</summary>
+    private const long DurationMaxMs = 5;
+
+    private readonly INetwork _network;
+    private readonly IMailbox _keyspace;
+    private readonly Action _post;
+
+    // Shared with the socket threads.
+    private readonly Lock _gate = new();
+    private readonly Queue<ClientConnection> _arrived = new();
+    private volatile int _unpostedRequests;
+
+    // Only the keyspace uses this.
+    private readonly Queue<ClientConnection> _taken = new();
+
+    public RequestRound(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
+
+    /// <summary>The replies that leave when the round ends. Only for the keyspace.</summary>
+    public DeferredReplies Replies { get; } = new();
+
+    /// <summary>Whether a batch that the calling thread has just parsed belongs in a round. It must not overtake those that are there.</summary>
+    /// <param name="mayWait">Whether it may wait while other sockets are read.</param>
+    public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
+
+    /// <summary>Adds a connection's batch, from any thread. It may be executed before this returns.</summary>
+    public void Add(ClientConnection connection, int requests, bool mayWait)
+    {
+        lock (_gate)
+        {
+            _arrived.Enqueue(connection);
+            _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
+        }
+
+        // Each thread asks for the end of its own round, so that none depends on another.
+        if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
+            Post();
+    }
+
+    /// <summary>In the keyspace, between turns: executes and answers the batches.</summary>
+    public void Execute(KeyspaceTurn turn, ITurns turns)
+    {
+        lock (_gate)
+        {
+            while (_taken.Count < BatchesMax && _arrived.TryDequeue(out var connection))
+                _taken.Enqueue(connection);
+        }
+
+        try
+        {
+            LookAhead(turn.Engine);
+        }
+        catch (Exception e)
+        {
+            turns.ReportDefect(e, this);
+        }
+
+        long? begunAtMs = null;
+        while (_taken.TryDequeue(out var connection))
+        {
+            // The last reply has nothing to wait for.
+            Replies.AreTaken = _taken.Count > 0;
+            turns.Receive(connection);
+            if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
+                break;
+        }
+
+        Replies.End(turns);
+        if (_taken.Count > 0 || HasPostedBatches())
+            _keyspace.Post(this);
+    }
+
+    /// <summary>While some are not posted, a socket thread is going to post them all.</summary>
+    private bool HasPostedBatches()
+    {
+        lock (_gate)
+            return _arrived.Count > 0 && _unpostedRequests == 0;
+    }
+
+    private void Post()
+    {
+        if (_unpostedRequests == 0)
+            return;
+        lock (_gate)
+            _unpostedRequests = 0;
+        _keyspace.Post(this);
+    }
+
+    /// <summary>A longer batch looks ahead by itself.</summary>
+    private void LookAhead(CommandEngine engine)
+    {
+        var requests = new UpcomingRequests();
+        var count = 0;
+        ClientSession? first = null;
+        foreach (var connection in _taken)
+        {
+            if (connection.TryPeekOnlyRequest(out var request) && connection.Session.DatabaseIndex == (first ??= connection.Session).DatabaseIndex)
+                requests[count++] = request;
+        }
+
+        if (first is not null)
+            engine.LookAhead(first, requests[..count]);
+    }
+}

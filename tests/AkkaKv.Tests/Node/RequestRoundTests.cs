@@ -1,0 +1,183 @@
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.LifeCycle;
+using AkkaKv.Tests.Persistence.Aof;
+using AkkaKv.Tests.Support;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>Real connections and a real engine; the test is the socket thread and the keyspace's mailbox.</summary>
+public sealed class RequestRoundTests : ITurns, IDisposable
+{
+    private const long LeaseEndMs = 5_000;
+
+    private readonly SteppedMachine _machine = new();
+    private readonly TestNode _node = new();
+    private readonly Outside _outside = new();
+    private readonly List<MemorySocket> _clients = [];
+    private readonly ClientContext _context;
+    private readonly KeyspaceTurn _turn;
+    private Action<int> _inTurn = _ => { };
+    private int _turns;
+
+    public RequestRoundTests()
+    {
+        var fence = new Fence(_machine);
+        fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
+        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, quorum: null), fence, _machine.Machine);
+        _context = new ClientContext(_outside, new Outside(), new TrafficCounters(), new BusyDesk(_machine), _machine, new ManualWorkers(), new RequestRound(_outside, _outside));
+    }
+
+    private IEnumerable<string> Replies => _clients.Select(client => client.Sent.TrimEnd());
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void Requests_that_arrive_together_are_one_message_and_are_answered_after_the_last()
+    {
+        Arrive("INCR n", "INCR n", "INCR n");
+        _inTurn = _ => Assert.Equal(["", "", ""], Replies);
+
+        Assert.Equal(1, RunPosted());
+        Assert.Equal([":1", ":2", ":3"], Replies);
+    }
+
+    [Fact]
+    public void A_request_that_comes_alone_needs_no_round()
+    {
+        Arrive("PING");
+
+        Assert.IsType<ClientConnection>(Assert.Single(_outside.Messages));
+    }
+
+    [Fact]
+    public void A_round_is_executed_although_the_last_event_brings_no_request()
+    {
+        Arrive("PING", "");
+        RunPosted();
+
+        Assert.Equal(["+PONG", ""], Replies);
+    }
+
+    [Theory]
+    [InlineData(0, 4)]
+    [InlineData(10, 50)]
+    public void Many_or_slow_requests_are_split_into_several_messages_and_keep_their_order(int turnMs, int messagesMin)
+    {
+        Arrive([.. Enumerable.Repeat("INCR n", 100)]);
+        _inTurn = _ => _machine.MonotonicMs += turnMs;
+
+        Assert.InRange(RunPosted(), messagesMin, 100);
+        Assert.Equal(Enumerable.Range(1, 100).Select(number => $":{number}"), Replies);
+    }
+
+    [Fact]
+    public void A_write_is_not_confirmed_if_the_lease_ends_later_in_its_round()
+    {
+        Arrive("SET key value", "PING", "PING");
+        _inTurn = turn => _machine.MonotonicMs += turn == 3 ? LeaseEndMs : 0;
+        RunPosted();
+
+        Assert.Equal(["", "+PONG", "+PONG"], Replies);
+        Assert.True(_clients[0].IsClosed);
+    }
+
+    [Fact]
+    public void A_client_that_is_killed_later_in_its_round_gets_its_reply()
+    {
+        Arrive("INCR n", "CLIENT KILL TYPE normal");
+        RunPosted();
+
+        Assert.Equal((":1\r\n", true), (_clients[0].Sent, _clients[0].IsClosed));
+    }
+
+    [Fact]
+    public void A_reply_does_not_wait_for_the_end_of_a_long_script()
+    {
+        Arrive("INCR n", "PING");
+        _inTurn = turn =>
+        {
+            if (turn != 2)
+                return;
+            ((ClientConnection)_node.Engine.Sessions.All[^2].Host).AnswerWhileBusy(_turn);
+            Assert.Equal([":1", ""], Replies);
+        };
+
+        RunPosted();
+    }
+
+    bool ITurns.Receive(object message)
+    {
+        _turn.Begin();
+        _inTurn(++_turns);
+        ((IKeyspaceWork)message).Execute(_turn);
+        _turn.End();
+        return true;
+    }
+
+    void ITurns.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
+
+    /// <summary>Each request comes from a new client, all in one round of the socket thread.</summary>
+    private void Arrive(params string[] requests)
+    {
+        foreach (var request in requests)
+        {
+            var socket = new MemorySocket();
+            _clients.Add(socket);
+            new ClientConnection(socket, _context).Begin(_turn);
+            _outside.HasEventsLeft = _clients.Count < requests.Length;
+            socket.Arrive(request + "\r\n");
+        }
+
+        _outside.AtEnd.ForEach(action => action());
+    }
+
+    private int RunPosted()
+    {
+        var count = 0;
+        for (; _outside.Messages.TryDequeue(out var message); count++)
+        {
+            if (message is RequestRound round)
+                round.Execute(_turn, this);
+            else
+                ((ITurns)this).Receive(message);
+        }
+
+        return count;
+    }
+
+    private sealed class Outside : INetwork, IMailbox
+    {
+        public Queue<object> Messages { get; } = new();
+
+        public List<Action> AtEnd { get; } = [];
+
+        public bool HasEventsLeft { get; set; }
+
+        public void Post(object message) => Messages.Enqueue(message);
+
+        public bool TryAtEndOfRound(Action action)
+        {
+            AtEnd.Add(action);
+            return true;
+        }
+
+        public void Connect(ConnectRequest request, Action<ConnectResult> done) => throw new NotSupportedException();
+
+        public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+
+        public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) => throw new NotSupportedException();
+
+        public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => throw new NotSupportedException();
+
+        public void IsOwnHost(string host, Action<bool> done) => throw new NotSupportedException();
+
+        public bool CanResolve(string host) => false;
+    }
+}
