@@ -21,7 +21,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>The list as it is now, valid until the next change.</summary>
     public ListView View => new(_place.Block);
 
-    private bool IsPacked => _place.Layout == ValueLayout.Packed;
+    private bool IsPacked => !_place.Block.IsStructured;
 
     private PackedEditor Packed => new(_place);
 
@@ -36,11 +36,16 @@ public readonly unsafe ref struct ListEditor
     {
         _place.BeginChange();
         var element = Element.Canonical(bytes);
-        if (KeepsPacked(ListpackEntry.Size(element), isAtFront: true))
+        if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: true))
+        {
             Packed.Insert(Listpack.HeadSize, element);
-        else
-            Chain.PushFirst(element);
-        NoteGrowth();
+            return;
+        }
+
+        var root = Root;
+        var limit = Limit;
+        new ListChain(root, _place.Heap, limit).PushFirst(element);
+        root->NoteGrowth(limit);
     }
 
     /// <summary>Adds an element behind the last one.</summary>
@@ -48,11 +53,16 @@ public readonly unsafe ref struct ListEditor
     {
         _place.BeginChange();
         var element = Element.Canonical(bytes);
-        if (KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
+        if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
+        {
             Packed.Append(element);
-        else
-            Chain.PushLast(element);
-        NoteGrowth();
+            return;
+        }
+
+        var root = Root;
+        var limit = Limit;
+        new ListChain(root, _place.Heap, limit).PushLast(element);
+        root->NoteGrowth(limit);
     }
 
     /// <summary>Removes elements from the front, at most as many as there are.</summary>
@@ -60,10 +70,15 @@ public readonly unsafe ref struct ListEditor
     {
         _place.BeginChange();
         if (IsPacked)
+        {
             Packed.Delete(Listpack.HeadSize, (int)count);
-        else
-            Chain.RemoveFirst(count);
-        NoteShrinking();
+            return;
+        }
+
+        var root = Root;
+        var limit = Limit;
+        new ListChain(root, _place.Heap, limit).RemoveFirst(count);
+        root->NoteShrinking(limit);
     }
 
     /// <summary>Removes elements from the end, at most as many as there are.</summary>
@@ -73,10 +88,15 @@ public readonly unsafe ref struct ListEditor
             return;
         _place.BeginChange();
         if (IsPacked)
+        {
             Packed.Delete(Listpack.Seek(Packed.Pack, (int)-count), (int)count);
-        else
-            Chain.RemoveLast(count);
-        NoteShrinking();
+            return;
+        }
+
+        var root = Root;
+        var limit = Limit;
+        new ListChain(root, _place.Heap, limit).RemoveLast(count);
+        root->NoteShrinking(limit);
     }
 
     /// <summary>Puts another element in the place of the one with this number, which exists.</summary>
@@ -107,7 +127,7 @@ public readonly unsafe ref struct ListEditor
 
         _place.BeginChange();
         var element = Element.Canonical(bytes);
-        if (KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
+        if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
             Packed.Insert(Listpack.Seek(Packed.Pack, (int)index), element);
             return;
@@ -163,14 +183,14 @@ public readonly unsafe ref struct ListEditor
 
     private void NoteGrowth()
     {
-        if (!IsPacked && !Root->IsQuicklist)
-            Root->IsQuicklist = !Root->FitsListpack(Limit.Count, Limit.ListpackLength);
+        if (!IsPacked)
+            Root->NoteGrowth(Limit);
     }
 
     private void NoteShrinking()
     {
-        if (!IsPacked && Root->IsQuicklist)
-            Root->IsQuicklist = !Root->FitsListpack(Limit.Count / 2, Limit.ListpackLength / 2);
+        if (!IsPacked)
+            Root->NoteShrinking(Limit);
     }
 
     /// <summary>Whether the list is a listpack and stays one with an entry more of that size; otherwise it has become a chain.</summary>

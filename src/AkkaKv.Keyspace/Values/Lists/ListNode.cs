@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values.Packed;
@@ -243,6 +244,7 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>Where the entry with a number from 0 to <see cref="Count"/> starts or would start, sought from the nearer end.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Seek(int index)
     {
         Debug.Assert(index >= 0 && index <= Count);

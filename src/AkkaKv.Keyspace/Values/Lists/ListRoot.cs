@@ -62,6 +62,20 @@ internal unsafe struct ListRoot
         target->Bytes = heap.UsedBytes - before;
     }
 
+    /// <summary>Updates <see cref="IsQuicklist"/> after elements were added.</summary>
+    public void NoteGrowth(ListNodeLimit limit)
+    {
+        if (!IsQuicklist)
+            IsQuicklist = !FitsListpack(limit.Count, limit.ListpackLength);
+    }
+
+    /// <summary>Updates <see cref="IsQuicklist"/> after elements were removed.</summary>
+    public void NoteShrinking(ListNodeLimit limit)
+    {
+        if (IsQuicklist)
+            IsQuicklist = !FitsListpack(limit.Count / 2, limit.ListpackLength / 2);
+    }
+
     /// <summary>Whether all elements fit into one listpack of at most so many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
     public readonly bool FitsListpack(int count, int length)
     {

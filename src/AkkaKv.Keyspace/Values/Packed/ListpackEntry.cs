@@ -56,6 +56,7 @@ internal static class ListpackEntry
     }
 
     /// <summary>Bytes of a whole entry that holds the element as it is: one of text stays text.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Size(Element element)
     {
         if (element.IsInteger)
@@ -171,6 +172,7 @@ internal static class ListpackEntry
     };
 
     // Redis's limits: it takes a byte more than needed for the largest number of each size.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BackLengthSize(long bodySize) => bodySize switch
     {
         <= 127 => 1,
@@ -257,6 +259,7 @@ internal static class ListpackEntry
         return size;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int WriteText(Span<byte> target, ReadOnlySpan<byte> text)
     {
         int headSize;
@@ -282,6 +285,7 @@ internal static class ListpackEntry
         return headSize + text.Length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int WriteBackLength(Span<byte> target, int bodySize)
     {
         var length = BackLengthSize(bodySize);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
@@ -19,6 +20,8 @@ internal unsafe struct TreeNode
     public const int BranchCapacity = 32;
 
     private const int HeaderSize = 24;
+    private const int FullSize = HeaderSize + (LeafCapacity * TreeSlot.Size);
+    private const int CacheLineSize = 64;
 
     /// <summary>The leaf before this one.</summary>
     public TreeNode* Previous;
@@ -74,6 +77,16 @@ internal unsafe struct TreeNode
         where TBound : struct, ITreeBound, allows ref struct
     {
         int low = from, high = _count;
+        if (low < high && bound.TryGetScore(out var score))
+        {
+            if (At(low)->Score < score)
+                low = FirstNotBelow(score, low);
+            if (low == high || At(low)->Score != score)
+                return low;
+            if (low + 1 < high && At(low + 1)->Score != score)
+                high = low + 1;
+        }
+
         while (low < high)
         {
             var middle = (low + high) >>> 1;
@@ -88,8 +101,12 @@ internal unsafe struct TreeNode
 
     /// <summary>The child of a branch that has the last element which a bound follows; the first one if it follows none.</summary>
     public int ChildFor<TBound>(TBound bound)
-        where TBound : struct, ITreeBound, allows ref struct =>
-        Below(bound, from: 1) - 1;
+        where TBound : struct, ITreeBound, allows ref struct
+    {
+        var index = Below(bound, from: 1) - 1;
+        PrefetchChild(index);
+        return index;
+    }
 
     /// <summary>Puts a slot into a leaf that is not full.</summary>
     public void Insert(int index, TreeSlot slot)
@@ -156,6 +173,33 @@ internal unsafe struct TreeNode
         var node = (TreeNode*)heap.Allocate(HeaderSize + (capacity * slotSize), out var sizeClass);
         *node = new TreeNode { _capacity = (ushort)capacity, _slotSize = (byte)slotSize, _sizeClass = sizeClass };
         return node;
+    }
+
+    /// <summary>Begins to load a whole child, whose search would otherwise wait for one cache line after the other.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void PrefetchChild(int index)
+    {
+        var child = (byte*)ChildAt(index)->Child;
+        for (var offset = 0; Sse.IsSupported && offset < FullSize; offset += CacheLineSize)
+            Sse.Prefetch0(child + offset);
+    }
+
+    /// <summary>A binary search from a slot that exists. It steps by arithmetic, because a branch would be mispredicted every other time.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int FirstNotBelow(double score, int from)
+    {
+        var slot = (byte*)At(from);
+        for (var left = _count - from; left > 1;)
+        {
+            var half = left >> 1;
+            var step = (nint)half * _slotSize;
+            var isBelow = -(nint)Unsafe.BitCast<bool, byte>(((TreeSlot*)(slot + step))->Score < score);
+            slot += step & isBelow;
+            from += half & (int)isBelow;
+            left -= half;
+        }
+
+        return from + Unsafe.BitCast<bool, byte>(((TreeSlot*)slot)->Score < score);
     }
 
     private void Open(int index, int count)
