@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
@@ -79,7 +80,7 @@ public sealed class Database
     /// <summary>Blocks that <see cref="Compact"/> has looked at and left where they are.</summary>
     public long CompactionMisses => _compaction.Kept;
 
-    /// <summary>Whether the hash table is being resized, a little with every change.</summary>
+    /// <summary>Whether the hash table has buckets to move, a few with every change.</summary>
     public bool IsResizing => Table.IsResizing;
 
     /// <summary>
@@ -491,10 +492,11 @@ public sealed class Database
     }
 
     /// <summary>Where the value of an entry of this database is, for a change.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal unsafe ValuePlace PlaceOf(Entry entry)
     {
         Debug.Assert(entry.Exists);
-        var slot = entry.Slot.Exists ? entry.Slot : Table.Find(entry.Key, Table.Hash(entry.Key));
+        var slot = entry.Slot.Exists ? entry.Slot : SlotOf(entry.Block);
         Debug.Assert(slot.Entry.Address == entry.Block.Address, "The entry is out of date.");
         return new ValuePlace(Contents, slot);
     }
@@ -516,6 +518,9 @@ public sealed class Database
         if ((uint)length > MaxLength)
             throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private Slot SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
 
     private void Replace(Slot slot, EntryBlock successor) => new ValuePlace(Contents, slot).Replace(successor);
 

@@ -43,9 +43,7 @@ public sealed unsafe class ElementPrefetch
     /// <summary>Begins to load the elements that were added, and forgets them.</summary>
     public void Load(Database database, Entry entry)
     {
-        var table = TableOf(database, entry);
-        foreach (var hash in _hashes.AsSpan(0, _count))
-            table.PrefetchElement(hash);
+        TableOf(database, entry).PrefetchElements(_hashes.AsSpan(0, _count));
         _count = 0;
     }
 

@@ -9,15 +9,16 @@ namespace AkkaKv.Keyspace;
 /// The layout of one key in native memory: head, key, value, in one block.
 /// <code>
 ///  0  type (low 4 bits), form or encoding (high 4 bits)
-///  1  flags
-///  2  size class of the block
+///  1  the flags ExpirySpace and Wide; above them the block's size, or with Wide the flags LongKey and Outlined
+///  2  value length, or with Wide the block's size class
 ///  3  marks of snapshots
 ///  4  access clock, 24 bits; then the key's length, 8 bits
-///  8  value length, 32 bits
-/// 12  with ExpirySpace: expiry time, 64 bits, and place in the expiry index, 32 bits
+///  8  with ExpirySpace: expiry time, 64 bits, and place in the expiry index, 32 bits
+///  .  with Wide: value length, 32 bits
 ///  .  with LongKey: the key's length, 32 bits
 ///  .  key, value; with Outlined instead of the value the address of a large block that holds it
 /// </code>
+/// A block of up to 256 bytes that holds its own value is narrow: every length that fits it fits a byte, so the head never changes its form.
 /// Little-endian only, as every platform that .NET is common on. Values that do not fit a slab block lie outside, so that renaming a key,
 /// giving it an expiry or moving it costs the same for a value of any size.
 /// </summary>
@@ -26,13 +27,19 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Longest key and longest value, in bytes: Redis's 512 MB.</summary>
     public const int MaxLength = 512 * 1024 * 1024;
 
-    private const int FixedHeadSize = 12;
+    private const int FixedHeadSize = 8;
     private const int ExpirySize = 12;
+    private const int WideSize = 4;
+    private const int MaxNarrowSize = NarrowSizeMask + SizeClasses.Step;
     private const int LongKeySize = 4;
     private const int MaxShortKey = 255;
     private const byte ExpirySpaceFlag = 1;
-    private const byte LongKeyFlag = 2;
-    private const byte OutlinedFlag = 4;
+    private const byte WideFlag = 2;
+
+    // These include Wide, because in a narrow head their own bits are a part of the size.
+    private const byte LongKeyFlags = WideFlag | 4;
+    private const byte OutlinedFlags = WideFlag | 8;
+    private const byte NarrowSizeMask = 0xFC;
     private const uint ClockMask = 0xFFFFFF;
 
     private readonly byte* _block;
@@ -63,7 +70,7 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Whether the value is a hash of which at least one field expires.</summary>
     public bool HasExpiringFields => (*_block & ((int)ValueLayout.ExpiringPacked << 4)) != 0 && Type == DataType.Hash;
 
-    public byte SizeClass => _block[2];
+    public byte SizeClass => IsWide ? _block[2] : SizeClasses.ClassOf(NarrowSize);
 
     /// <summary>One bit for each snapshot of the database; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
@@ -77,7 +84,7 @@ internal readonly unsafe struct EntryBlock
 
     public bool HasExpirySpace => (_block[1] & ExpirySpaceFlag) != 0;
 
-    public bool IsOutlined => (_block[1] & OutlinedFlag) != 0;
+    public bool IsOutlined => (_block[1] & OutlinedFlags) == OutlinedFlags;
 
     public uint AccessClock
     {
@@ -108,11 +115,23 @@ internal readonly unsafe struct EntryBlock
         }
     }
 
-    public ReadOnlySpan<byte> Key => new(_block + KeyOffset, KeyLength);
+    public ReadOnlySpan<byte> Key
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => HasLongKey ? new(Tail + WideSize + LongKeySize, *(int*)(Tail + WideSize)) : new(ShortKeyAddress, _block[7]);
+    }
 
-    public int ValueLength => *(int*)(_block + 8);
+    public int ValueLength
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => IsWide ? *(int*)Tail : _block[2];
+    }
 
-    public Span<byte> Value => new(ValueAddress, ValueLength);
+    public Span<byte> Value
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => IsWide ? new(WideValueAddress, *(int*)Tail) : new(Tail + _block[7], _block[2]);
+    }
 
     /// <summary>Where a new value of this length goes, at most <see cref="ValueCapacity"/>.</summary>
     public Span<byte> ValueRoom(int length)
@@ -123,17 +142,16 @@ internal readonly unsafe struct EntryBlock
 
     public byte* ValueAddress
     {
-        get
-        {
-            var inline = _block + InlineOffset;
-            return IsOutlined ? (byte*)Unsafe.ReadUnaligned<nint>(inline) : inline;
-        }
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => IsWide ? WideValueAddress : Tail + _block[7];
     }
 
     /// <summary>Longest value that fits where the value is now.</summary>
-    public long ValueCapacity => IsOutlined
-        ? LargeBlock.Of(ValueAddress)->Capacity
-        : NativeHeap.CapacityOf(_block, SizeClass) - InlineOffset;
+    public long ValueCapacity
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => IsWide ? WideValueCapacity : _block + NarrowSize - (Tail + _block[7]);
+    }
 
     /// <summary>Bytes of native memory that the entry takes, without what a root in it points to.</summary>
     public long Cost
@@ -145,20 +163,36 @@ internal readonly unsafe struct EntryBlock
         }
     }
 
-    private int KeyLength => (_block[1] & LongKeyFlag) == 0
-        ? _block[7]
-        : Unsafe.ReadUnaligned<int>(_block + KeyOffset - LongKeySize);
+    private bool IsWide => (_block[1] & WideFlag) != 0;
 
-    private int KeyOffset
+    private bool HasLongKey => (_block[1] & LongKeyFlags) == LongKeyFlags;
+
+    private int NarrowSize => (_block[1] & NarrowSizeMask) + SizeClasses.Step;
+
+    /// <summary>What follows the fixed head and the expiry.</summary>
+    private byte* Tail
     {
-        get
-        {
-            int flags = _block[1];
-            return FixedHeadSize + ((flags & ExpirySpaceFlag) * ExpirySize) + ((flags & LongKeyFlag) * (LongKeySize / LongKeyFlag));
-        }
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _block + FixedHeadSize + ((nuint)(_block[1] & ExpirySpaceFlag) * ExpirySize);
     }
 
-    private int InlineOffset => KeyOffset + KeyLength;
+    private byte* ShortKeyAddress
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Tail + ((nuint)(_block[1] & WideFlag) * (WideSize / WideFlag));
+    }
+
+    private byte* WideKeyEnd
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Tail + WideSize + (HasLongKey ? LongKeySize + *(int*)(Tail + WideSize) : _block[7]);
+    }
+
+    private byte* WideValueAddress => IsOutlined ? (byte*)Unsafe.ReadUnaligned<nint>(WideKeyEnd) : WideKeyEnd;
+
+    private long WideValueCapacity => IsOutlined
+        ? LargeBlock.Of(WideValueAddress)->Capacity
+        : _block + NativeHeap.CapacityOf(_block, _block[2]) - WideKeyEnd;
 
     /// <summary>
     /// Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length
@@ -168,28 +202,24 @@ internal readonly unsafe struct EntryBlock
         NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, long valueCapacity, bool expirySpace)
     {
         Debug.Assert(valueLength <= valueCapacity && key.Length <= MaxLength);
-        var head = HeadSize(key.Length, expirySpace);
-        if (head + key.Length + valueCapacity <= SizeClasses.MaxSize || valueCapacity <= sizeof(nint))
-            return CreateHead(heap, key, valueLength, expirySpace, head + key.Length + valueCapacity);
+        var size = FixedHeadSize + (expirySpace ? ExpirySize : 0) + key.Length + valueCapacity;
+        if (size > MaxNarrowSize)
+        {
+            return WideHeadSize(key.Length, expirySpace) + key.Length + valueCapacity <= SizeClasses.MaxSize || valueCapacity <= sizeof(nint)
+                ? CreateWide(heap, key, valueLength, expirySpace, valueCapacity)
+                : CreateOutlined(heap, key, valueLength, expirySpace, valueCapacity);
+        }
 
-        var value = heap.AllocateLarge(valueCapacity);
-        try
-        {
-            var entry = CreateHead(heap, key, valueLength, expirySpace, head + key.Length + sizeof(nint));
-            entry.Outline(value);
-            return entry;
-        }
-        catch (OutOfMemoryException)
-        {
-            heap.FreeLarge(value);
-            throw;
-        }
+        var entry = new EntryBlock(heap.Allocate(size, out var sizeClass));
+        entry.WriteFixedHead(heap, SizeClasses.SizeOf(sizeClass) - SizeClasses.Step, (byte)valueLength, key.Length, expirySpace);
+        key.CopyTo(new Span<byte>(entry.Tail, key.Length));
+        return entry;
     }
 
     /// <summary>Allocates an entry whose value is the offered one itself, and takes that over.</summary>
     public static EntryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValue value, bool expirySpace)
     {
-        var entry = CreateHead(heap, key, value.Length, expirySpace, HeadSize(key.Length, expirySpace) + key.Length + sizeof(nint));
+        var entry = CreateWide(heap, key, value.Length, expirySpace, sizeof(nint));
         entry.Outline(heap.AttachLarge(value.Take()));
         return entry;
     }
@@ -207,7 +237,7 @@ internal readonly unsafe struct EntryBlock
         EntryBlock next;
         if (IsOutlined)
         {
-            next = CreateHead(heap, key, ValueLength, expirySpace, HeadSize(key.Length, expirySpace) + key.Length + sizeof(nint));
+            next = CreateWide(heap, key, ValueLength, expirySpace, sizeof(nint));
             next.Outline(owner == heap ? ValueAddress : heap.AttachLarge(owner.DetachLarge(ValueAddress)));
         }
         else
@@ -242,10 +272,14 @@ internal readonly unsafe struct EntryBlock
     public void FreeHead(NativeHeap heap) => heap.Free(_block, SizeClass);
 
     /// <summary>Changes the value's length within <see cref="ValueCapacity"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void SetValueLength(int length)
     {
         Debug.Assert(length >= 0 && length <= ValueCapacity);
-        *(int*)(_block + 8) = length;
+        if (IsWide)
+            *(int*)Tail = length;
+        else
+            _block[2] = (byte)length;
     }
 
     /// <summary>Changes the capacity of a value that lies outside.</summary>
@@ -270,34 +304,57 @@ internal readonly unsafe struct EntryBlock
     public void SetOutlinedAddress(byte* value)
     {
         Debug.Assert(IsOutlined);
-        Unsafe.WriteUnaligned(_block + InlineOffset, (nint)value);
+        Unsafe.WriteUnaligned(WideKeyEnd, (nint)value);
     }
 
-    private static int HeadSize(int keyLength, bool expirySpace) =>
-        FixedHeadSize + (expirySpace ? ExpirySize : 0) + (keyLength > MaxShortKey ? LongKeySize : 0);
+    private static int WideHeadSize(int keyLength, bool expirySpace) =>
+        FixedHeadSize + (expirySpace ? ExpirySize : 0) + WideSize + (keyLength > MaxShortKey ? LongKeySize : 0);
 
-    private static EntryBlock CreateHead(NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, bool expirySpace, long size)
+    private static EntryBlock CreateWide(NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, bool expirySpace, long roomBehindKey)
     {
-        var block = heap.Allocate(size, out var sizeClass);
+        var head = WideHeadSize(key.Length, expirySpace);
+        var entry = new EntryBlock(heap.Allocate(head + key.Length + roomBehindKey, out var sizeClass));
         var longKey = key.Length > MaxShortKey;
-        var entry = new EntryBlock(block);
-        block[0] = (byte)DataType.String;
-        block[1] = (byte)((expirySpace ? ExpirySpaceFlag : 0) | (longKey ? LongKeyFlag : 0));
-        block[2] = sizeClass;
-        block[3] = heap.EntryMarks;
-        *(uint*)(block + 4) = (longKey ? 0 : (uint)key.Length << 24) | heap.NewEntryClock;
-        *(int*)(block + 8) = valueLength;
-        if (expirySpace)
-            entry.ExpireAtMs = Database.NoExpiry;
+        entry.WriteFixedHead(heap, longKey ? LongKeyFlags : WideFlag, sizeClass, longKey ? 0 : key.Length, expirySpace);
+        *(int*)entry.Tail = valueLength;
         if (longKey)
-            Unsafe.WriteUnaligned(block + entry.KeyOffset - LongKeySize, key.Length);
-        key.CopyTo(new Span<byte>(block + entry.KeyOffset, key.Length));
+            *(int*)(entry.Tail + WideSize) = key.Length;
+        key.CopyTo(new Span<byte>(entry._block + head, key.Length));
         return entry;
+    }
+
+    private static EntryBlock CreateOutlined(NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, bool expirySpace, long valueCapacity)
+    {
+        var value = heap.AllocateLarge(valueCapacity);
+        try
+        {
+            var entry = CreateWide(heap, key, valueLength, expirySpace, sizeof(nint));
+            entry.Outline(value);
+            return entry;
+        }
+        catch (OutOfMemoryException)
+        {
+            heap.FreeLarge(value);
+            throw;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void WriteFixedHead(NativeHeap heap, int flags, byte lengthOrClass, int shortKeyLength, bool expirySpace)
+    {
+        _block[0] = (byte)DataType.String;
+        _block[1] = (byte)(flags | (expirySpace ? ExpirySpaceFlag : 0));
+        _block[2] = lengthOrClass;
+        _block[3] = heap.EntryMarks;
+        *(uint*)(_block + 4) = ((uint)shortKeyLength << 24) | heap.NewEntryClock;
+        if (expirySpace)
+            ExpireAtMs = Database.NoExpiry;
     }
 
     private void Outline(byte* value)
     {
-        _block[1] |= OutlinedFlag;
+        Debug.Assert(IsWide);
+        _block[1] |= OutlinedFlags;
         SetOutlinedAddress(value);
     }
 }

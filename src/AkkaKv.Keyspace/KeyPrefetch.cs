@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace;
@@ -21,6 +22,7 @@ public sealed class KeyPrefetch
     public static bool IsWorthwhile(Database database) => database.Count >= KeysWorthLoading;
 
     /// <summary>Begins to load the bucket of a key. False, and nothing done, when there are <see cref="KeysMax"/> already.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdd(Database database, ReadOnlySpan<byte> key)
     {
         if (_count == _hashes.Length)
@@ -35,9 +37,7 @@ public sealed class KeyPrefetch
     /// <summary>Begins to load the entries of all keys that were added, and forgets them.</summary>
     public void Load(Database database)
     {
-        var table = database.Contents.Table;
-        foreach (var hash in _hashes.AsSpan(0, _count))
-            table.PrefetchEntry(hash);
+        database.Contents.Table.PrefetchEntries(_hashes.AsSpan(0, _count));
         _count = 0;
     }
 }

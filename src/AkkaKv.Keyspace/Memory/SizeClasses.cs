@@ -1,9 +1,10 @@
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>
-/// The block sizes that slab pages come in. Steps of 8 bytes up to 256 and of 16 up to 512, because most keys with their values live there
+/// The block sizes that slab pages come in. Steps of 4 bytes up to 128, of 8 up to 256 and of 16 up to 512, because most keys with their values live there
 /// and every byte counts a million times; above that sizes which divide a page with little rest, about a tenth apart.
 /// </summary>
+/// <remarks>A request for a multiple of 8 bytes gets a block at a multiple of 8, so structs of pointers are aligned.</remarks>
 internal static class SizeClasses
 {
     /// <summary>Marks a block that is no slab block but a large one of its own.</summary>
@@ -11,6 +12,9 @@ internal static class SizeClasses
 
     /// <summary>Bytes of the largest slab block: eight of them fill a page.</summary>
     public const int MaxSize = SlabPage.PayloadSize / 8 & ~7;
+
+    /// <summary>Every size is a multiple of this.</summary>
+    public const int Step = 4;
 
     private static readonly ushort[] Sizes = BuildSizes();
     private static readonly byte[] ClassOfWords = BuildClassOfWords();
@@ -22,12 +26,14 @@ internal static class SizeClasses
     public static int SizeOf(int sizeClass) => Sizes[sizeClass];
 
     /// <summary>The smallest class whose blocks hold <paramref name="size"/> bytes, 1 to <see cref="MaxSize"/>.</summary>
-    public static byte ClassOf(int size) => ClassOfWords[(size + 7) >> 3];
+    public static byte ClassOf(int size) => ClassOfWords[(uint)(size + Step - 1) / Step];
 
     private static ushort[] BuildSizes()
     {
         var sizes = new List<int>();
-        for (var size = 16; size <= 256; size += 8)
+        for (var size = 16; size < 128; size += Step)
+            sizes.Add(size);
+        for (var size = 128; size <= 256; size += 8)
             sizes.Add(size);
         for (var size = 272; size <= 512; size += 16)
             sizes.Add(size);
@@ -43,11 +49,11 @@ internal static class SizeClasses
 
     private static byte[] BuildClassOfWords()
     {
-        var classes = new byte[(MaxSize >> 3) + 1];
+        var classes = new byte[(MaxSize / Step) + 1];
         byte current = 0;
         for (var words = 0; words < classes.Length; words++)
         {
-            if (words * 8 > Sizes[current])
+            if (words * Step > Sizes[current])
                 current++;
             classes[words] = current;
         }

@@ -8,7 +8,8 @@ namespace AkkaKv.Keyspace.Memory;
 /// freed blocks, and waste one alignment for each; elsewhere the runtime's aligned allocation does.
 /// </summary>
 /// <remarks>
-/// It asks for no huge pages: the first write to one stood still for 3 to 7 ms where a virtual machine's host had to find its memory, and lookups were hardly faster.
+/// It asks for no huge pages: the first write to one stood still for 3 to 7 ms where a virtual machine's host had to find its memory, and collapsing a full chunk into one
+/// takes as long. Lookups among a million keys would be a fifth faster, which is a few percent of a request.
 /// </remarks>
 internal sealed unsafe partial class SystemMemory : MemorySource
 {

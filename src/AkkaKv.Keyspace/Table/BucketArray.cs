@@ -110,6 +110,9 @@ internal unsafe struct BucketArray
         segment = null;
     }
 
+    /// <summary>As <see cref="ReleaseSegmentEndingAt"/>, for a walk from the end.</summary>
+    public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
+
     /// <summary>Frees the array, but not the chains of its buckets.</summary>
     public void Free(NativeHeap heap)
     {

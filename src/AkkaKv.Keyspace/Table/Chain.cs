@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics.X86;
 using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
@@ -107,9 +108,11 @@ internal static unsafe class Chain
         throw new ArgumentOutOfRangeException(nameof(number));
     }
 
-    /// <summary>Frees the buckets behind the first one, whose entries must have been moved elsewhere, and empties that.</summary>
+    /// <summary>Frees the buckets behind the first one, whose entries must have been moved elsewhere, and empties that, if there is one.</summary>
     public static void Reset(Bucket* first, NativeHeap heap)
     {
+        if (first == null)
+            return;
         var bucket = first->Next;
         *first = default;
         while (bucket != null)
@@ -118,6 +121,20 @@ internal static unsafe class Chain
             FreeBucket(bucket, heap);
             bucket = next;
         }
+    }
+
+    /// <summary>Begins to load all entries of a chain, which may be null.</summary>
+    public static void PrefetchEntries(Bucket* bucket)
+    {
+        for (; Sse.IsSupported && bucket != null; bucket = bucket->Next)
+            bucket->PrefetchEntries();
+    }
+
+    /// <summary>Begins to load the second bucket of a chain, if there is one.</summary>
+    public static void PrefetchSecondBucket(Bucket* first)
+    {
+        if (Sse.IsSupported && first != null && first->Next != null)
+            Sse.Prefetch0(first->Next);
     }
 
     private static void Extend(Bucket* bucket, NativeHeap heap)

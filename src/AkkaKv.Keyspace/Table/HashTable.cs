@@ -7,26 +7,21 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>
-/// A hash table in native memory: of a database, or of the elements of a large hash, set or sorted set. It doubles when its buckets are about three quarters
-/// full and shrinks to a quarter when they are a ninth full, a few buckets with every change: while that goes on, a bucket number below
+/// A hash table in native memory: of a database, or of the elements of a large hash, set or sorted set. <see cref="TableResize"/> changes its size
+/// a few buckets at a time: while that goes on, a bucket number below
 /// <see cref="TableRoot.MovedBuckets"/> has its entries in <see cref="TableRoot.Target"/>, the others still in <see cref="TableRoot.Main"/>, so that every
 /// lookup looks at one bucket chain. The struct is a way to use a root and holds nothing itself.
 /// </summary>
 /// <remarks>A table that is only walked or freed needs no hash function.</remarks>
 internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
-    // 6.5 of 9 slots: about an eighth of the buckets then has a second one.
-    private const int GrowAtEntriesPer2Buckets = 13;
-    private const int ShrinkFactor = 4;
-
-    // Tables up to this many buckets are moved at once, which is as fast as one step.
-    private const long MoveAtOnceBuckets = 16;
-    private const long MaxReservedEntries = 100_000_000;
-    private const int BucketsPerStep = 2;
     private const int EmptyBucketsPerStep = 32;
 
     // An element of a large value mostly ends before this byte of its block; what begins behind it in a line would be loaded in vain.
-    private const int ElementEnd = 39;
+    private const int ElementEnd = 35;
+
+    // The same for a key with a short value.
+    private const int EntryEnd = 95;
 
     /// <summary>What the table remembers.</summary>
     public TableRoot* Root => root;
@@ -34,11 +29,13 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Number of entries.</summary>
     public long Count => root->Count;
 
-    /// <summary>Whether the table is being resized.</summary>
-    public bool IsResizing => !root->Target.IsNull;
+    /// <summary>Whether <see cref="Step"/> has buckets to move.</summary>
+    public bool IsResizing => root->IsMoveDue;
 
     /// <summary>Bytes of the bucket arrays, chains not counted.</summary>
     public long ArrayBytes => root->Main.Bytes + root->Target.Bytes;
+
+    private TableResize Resize => new(root, heap, hasher);
 
     /// <summary>The hash of a key.</summary>
     public ulong Hash(ReadOnlySpan<byte> key) => (hasher ?? ThrowWithoutHasher()).Hash(key);
@@ -51,34 +48,18 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     /// <summary>Begins to load the bucket in which an entry with this hash would be.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void PrefetchBucket(ulong hash)
     {
         if (Sse.IsSupported)
             Sse.Prefetch0(FirstBucket(hash));
     }
 
-    /// <summary>Begins to load the first two cache lines of the entry that the bucket has for this hash: its head, its key, and the beginning of its value.</summary>
-    public void PrefetchEntry(ulong hash)
-    {
-        var bucket = FirstBucket(hash);
-        if (!Sse.IsSupported || bucket == null)
-            return;
-        var matches = bucket->MatchTag(Bucket.TagOf(hash));
-        if (matches == 0)
-            return;
-        var entry = bucket->AddressAt(BitOperations.TrailingZeroCount(matches));
-        Sse.Prefetch0(entry);
-        Sse.Prefetch0(entry + Bucket.Size);
-    }
+    /// <summary>Begins to load head, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.</summary>
+    public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
-    /// <summary>As <see cref="PrefetchEntry"/> for the elements of a large value, which are small.</summary>
-    public void PrefetchElement(ulong hash)
-    {
-        var bucket = FirstBucket(hash);
-        var matches = bucket == null ? 0 : bucket->MatchTag(Bucket.TagOf(hash));
-        if (matches != 0)
-            PrefetchElement(new EntryBlock(bucket->AddressAt(BitOperations.TrailingZeroCount(matches))));
-    }
+    /// <summary>As <see cref="PrefetchEntries"/> for the elements of a large value, which are small.</summary>
+    public void PrefetchElements(Span<ulong> hashes) => Prefetch(hashes, ElementEnd);
 
     /// <summary>Begins to load an element of a large value.</summary>
     public static void PrefetchElement(EntryBlock element)
@@ -108,9 +89,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
             root->Main = BucketArray.Create(heap, 1);
         var slot = Chain.Add(BucketOf(hash), Bucket.TagOf(hash), entry.Address, heap);
         root->Count++;
-        if (IsResizing || Count * 2 <= root->Main.BucketCount * GrowAtEntriesPer2Buckets)
-            return slot;
-        return StartResize(root->Main.BucketCount * 2) ? Find(entry.Key, hash) : slot;
+        return Resize.AfterInsert() ? Find(entry, hash) : slot;
     }
 
     /// <summary>Removes the entry in a slot that <see cref="Find"/> gave for this hash; does not free it.</summary>
@@ -123,8 +102,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
             return;
         }
 
-        if (!IsResizing && Count < root->Main.BucketCount && root->Main.BucketCount >= ShrinkFactor)
-            StartResize(root->Main.BucketCount / ShrinkFactor);
+        Resize.AfterRemove();
     }
 
     /// <summary>
@@ -136,7 +114,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     {
         if (!IsResizing)
             return false;
-        MoveBuckets(BucketsPerStep, EmptyBucketsPerStep);
+        Resize.Step();
         return IsResizing;
     }
 
@@ -146,10 +124,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// </summary>
     public void Reserve(long count)
     {
-        if (!root->Main.IsNull || count <= 0)
-            return;
-        var buckets = (Math.Min(count, MaxReservedEntries) * 2 / GrowAtEntriesPer2Buckets) + 1;
-        root->Main = BucketArray.Create(heap, (long)BitOperations.RoundUpToPowerOf2((ulong)buckets));
+        if (root->Main.IsNull && count > 0)
+            Resize.Reserve(count);
     }
 
     /// <summary>Frees the table, but neither the entries nor the chains.</summary>
@@ -178,16 +154,47 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return root->Main.IsNull;
     }
 
-    private bool IsGrowing => root->Target.BucketCount > root->Main.BucketCount;
-
     /// <summary>The bucket in which the chain of a hash begins, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Bucket* FirstBucket(ulong hash)
+    public Bucket* FirstBucket(ulong hash)
     {
-        if (root->Main.IsNull)
-            return null;
-        var index = hash & root->Main.Mask;
-        return IsResizing && index < root->MovedBuckets ? root->Target.Find(hash & root->Target.Mask) : root->Main.Find(index);
+        var array = ArrayOf(hash);
+        return array->IsNull ? null : array->Find(hash & array->Mask);
+    }
+
+    /// <summary>Chosen by arithmetic: in a table that is half moved, a branch would be mispredicted for every other key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private BucketArray* ArrayOf(ulong hash) => &root->Main + Unsafe.BitCast<bool, byte>((hash & root->Main.Mask) < root->MovedBuckets);
+
+    private void Prefetch(Span<ulong> hashes, int lastByte)
+    {
+        if (!Sse.IsSupported)
+            return;
+        var chained = 0;
+        foreach (var hash in hashes)
+        {
+            var bucket = FirstBucket(hash);
+            if (bucket == null || TryPrefetchMatch(bucket, hash, lastByte) || bucket->Next == null)
+                continue;
+            Sse.Prefetch0(bucket->Next);
+            hashes[chained++] = hash;
+        }
+
+        foreach (var hash in hashes[..chained])
+            TryPrefetchMatch(FirstBucket(hash)->Next, hash, lastByte);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool TryPrefetchMatch(Bucket* bucket, ulong hash, int lastByte)
+    {
+        var matches = bucket->MatchTag(Bucket.TagOf(hash));
+        if (matches == 0)
+            return false;
+        var entry = bucket->AddressAt(BitOperations.TrailingZeroCount(matches));
+        Sse.Prefetch0(entry);
+        Sse.Prefetch0(entry + (lastByte >> 1));
+        Sse.Prefetch0(entry + lastByte);
+        return true;
     }
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
@@ -198,10 +205,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         {
             if (root->MovedBuckets > root->Main.Mask)
             {
-                root->Main.Free(heap);
-                root->Main = root->Target;
-                root->Target = default;
-                root->MovedBuckets = 0;
+                Resize.Finish();
                 return;
             }
 
@@ -231,121 +235,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private Bucket* BucketOf(ulong hash)
     {
-        var index = hash & root->Main.Mask;
-        return IsResizing && index < root->MovedBuckets ? root->Target.Get(hash & root->Target.Mask, heap) : root->Main.Get(index, heap);
-    }
-
-    /// <summary>Begins to resize; true if entries have been moved already.</summary>
-    private bool StartResize(long bucketCount)
-    {
-        try
-        {
-            root->Target = BucketArray.Create(heap, bucketCount);
-        }
-        catch (OutOfMemoryException)
-        {
-            // Longer chains, then; the next change tries again.
-            return false;
-        }
-
-        root->MovedBuckets = 0;
-        if (root->Main.BucketCount > MoveAtOnceBuckets)
-            return false;
-        MoveBuckets((int)MoveAtOnceBuckets, (int)MoveAtOnceBuckets);
-        return true;
-    }
-
-    private void MoveBuckets(int filled, int empty)
-    {
-        while (filled > 0 && empty > 0)
-        {
-            var index = root->MovedBuckets;
-            var bucket = root->Main.Find(index);
-            if (bucket != null && (bucket->Occupied != 0 || bucket->Next != null))
-            {
-                if (!TryMoveEntries(bucket))
-                    return;
-                filled--;
-            }
-            else
-            {
-                empty--;
-            }
-
-            root->Main.ReleaseSegmentEndingAt(index, heap);
-            root->MovedBuckets++;
-            if (root->MovedBuckets > root->Main.Mask)
-            {
-                FinishResize();
-                return;
-            }
-        }
-
-        if (IsGrowing)
-            PrefetchNextStep();
-    }
-
-    /// <summary>Begins to load the entries whose keys the next step will hash: until then there is time.</summary>
-    private void PrefetchNextStep()
-    {
-        var end = Math.Min(root->MovedBuckets + BucketsPerStep, (ulong)root->Main.BucketCount);
-        for (var index = root->MovedBuckets; index < end; index++)
-        {
-            var bucket = root->Main.Find(index);
-            if (bucket != null)
-                bucket->PrefetchEntries();
-        }
-    }
-
-    /// <summary>Moves the entries of a bucket. False: there is no memory for it, and they are where they were.</summary>
-    private bool TryMoveEntries(Bucket* first)
-    {
-        var moved = 0;
-        var grows = IsGrowing;
-        try
-        {
-            for (var bucket = first; bucket != null; bucket = bucket->Next)
-            {
-                for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
-                {
-                    var slot = BitOperations.TrailingZeroCount(occupied);
-                    var address = bucket->AddressAt(slot);
-
-                    // In a smaller table the number of the bucket has fewer bits of the same hash, so that only growing has to look at the keys.
-                    var hash = grows ? Hash(new EntryBlock(address).Key) : root->MovedBuckets;
-                    Chain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
-                    moved++;
-                }
-            }
-        }
-        catch (OutOfMemoryException)
-        {
-            TakeBack(first, moved);
-            return false;
-        }
-
-        Chain.Reset(first, heap);
-        return true;
-    }
-
-    /// <summary>Removes the first <paramref name="count"/> entries of a chain of the old array from the new one.</summary>
-    private void TakeBack(Bucket* first, int count)
-    {
-        for (var number = 0; number < count; number++)
-        {
-            var key = Chain.ElementAt(first, number).Entry.Key;
-            var hash = Hash(key);
-            var bucket = root->Target.Find(hash & root->Target.Mask);
-            Chain.Remove(bucket, Chain.Find(bucket, key, Bucket.TagOf(hash)), heap);
-        }
-    }
-
-    private void FinishResize()
-    {
-        root->Main.Free(heap);
-        root->Main = root->Target;
-        root->Target = default;
-        root->MovedBuckets = 0;
+        var array = ArrayOf(hash);
+        return array->Get(hash & array->Mask, heap);
     }
 
     private static KeyHasher ThrowWithoutHasher() => throw new InvalidOperationException("This table can only be walked or freed.");

@@ -11,6 +11,9 @@ internal static unsafe class TableIteration
     private const int RandomTries = 128;
     private const int RandomChainLimit = 12;
 
+    // The buckets that a doubling table splits last are fuller than any others.
+    private const int RandomChainLimitWhileGrowing = 16;
+
     /// <summary>A bucket is accepted in one of two to five draws.</summary>
     private const int DrawnTogether = 4;
 
@@ -38,6 +41,8 @@ internal static unsafe class TableIteration
 
         var (small, large) = main.BucketCount < target.BucketCount ? (main, target) : (target, main);
         var (smallMoved, largeMoved) = main.BucketCount < target.BucketCount ? (table.Root->MovedBuckets, 0ul) : (0ul, table.Root->MovedBuckets);
+        if (table.Root->IsGrowing)
+            PrefetchWhileGrowing(table, Next(cursor, main.Mask));
         Visit(small, smallMoved, cursor & small.Mask, ref state, visit);
         do
         {
@@ -55,6 +60,7 @@ internal static unsafe class TableIteration
         // A bucket of k entries is accepted with probability k/12, so that an entry does not become likelier by having few neighbours. (More than
         // 12 are so rare that theirs may be a little less likely.)
         // Several are drawn at a time: in a large table each is a miss of the caches, and so they are fetched together.
+        var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
         var buckets = stackalloc Bucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];
         for (var attempt = 0; attempt < RandomTries; attempt += DrawnTogether)
@@ -70,7 +76,7 @@ internal static unsafe class TableIteration
             for (var i = 0; i < DrawnTogether; i++)
             {
                 var count = Chain.Count(buckets[i]);
-                var number = (int)Math.BigMul(numbers[i], (ulong)Math.Max(count, RandomChainLimit), out _);
+                var number = (int)Math.BigMul(numbers[i], (ulong)Math.Max(count, chainLimit), out _);
                 if (number < count)
                     return Chain.ElementAt(buckets[i], number);
             }
@@ -84,7 +90,7 @@ internal static unsafe class TableIteration
         {
             var hash = index & main.Mask;
             var bucket = main.Find(hash);
-            if (table.IsResizing && hash < table.Root->MovedBuckets)
+            if (hash < table.Root->MovedBuckets)
                 bucket = null;
             var count = Chain.Count(bucket);
             if (count == 0 && !target.IsNull)
@@ -115,6 +121,13 @@ internal static unsafe class TableIteration
             return main.Find(index);
         }
 
+        if (table.Root->IsGrowing)
+        {
+            // The upper halves of the split buckets continue the numbers of the old table. The highest bits have decided about the draw before.
+            index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
+            return table.FirstBucket(index);
+        }
+
         // Unmoved buckets of the old table and all of the new one are drawn from one row.
         var unmoved = (ulong)main.BucketCount - table.Root->MovedBuckets;
         index = Math.BigMul(random << 8, unmoved + (ulong)target.BucketCount, out _);
@@ -129,6 +142,24 @@ internal static unsafe class TableIteration
             bucket->PrefetchEntries();
         if (Sse.IsSupported)
             Sse.Prefetch0(array.Find(Next(cursor, array.Mask) & array.Mask));
+    }
+
+    /// <summary>As <see cref="Prefetch"/>, for both halves of a bucket that may have been split.</summary>
+    private static void PrefetchWhileGrowing(HashTable table, ulong cursor)
+    {
+        if (!Sse.IsSupported)
+            return;
+        var mask = table.Root->Main.Mask;
+        var low = table.FirstBucket(cursor);
+        var high = table.FirstBucket(cursor + mask + 1);
+        if (low != null)
+            low->PrefetchEntries();
+        if (high != null && high != low)
+            high->PrefetchEntries();
+        Chain.PrefetchSecondBucket(low);
+        cursor = Next(cursor, mask);
+        table.PrefetchBucket(cursor);
+        table.PrefetchBucket(cursor + mask + 1);
     }
 
     private static void Visit<TState>(

@@ -143,7 +143,7 @@ public sealed class MemoryReportTests : IDisposable
         _node.Line("SET a 12345678901234567890");
         string[] lines = _node.Do("MEMORY", "MALLOC-STATS").Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.StartsWith($"used {_node.Store.UsedMemory}, active ", lines[0]);
-        Assert.Contains(lines[2..], line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["40", "1", _, "1", _]);
+        Assert.Contains(lines[2..], line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["32", "1", _, "1", _]);
     }
 
     [Fact]

@@ -46,7 +46,7 @@ public sealed unsafe class MemoryTests
     }
 
     [Fact]
-    public void Keys_of_16_bytes_with_64_byte_values_take_fewer_than_125_bytes()
+    public void Keys_of_16_bytes_with_64_byte_values_take_fewer_than_110_bytes()
     {
         using var store = new Store(1, hashSeed: 0x5EED);
         var value = new byte[64];
@@ -58,7 +58,7 @@ public sealed unsafe class MemoryTests
                 worst = Math.Max(worst, store.UsedMemory / (i + 1.0));
         }
 
-        Assert.InRange(worst, 96, 125);
+        Assert.InRange(worst, 88, 110);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed unsafe class MemoryTests
         for (var sizeClass = 0; sizeClass < SizeClasses.Count; sizeClass++)
         {
             var size = SizeClasses.SizeOf(sizeClass);
-            Assert.Equal(0, size % 8);
+            Assert.Equal(0, size % SizeClasses.Step);
             Assert.InRange(SlabPage.PayloadSize % size, 0, SlabPage.PayloadSize / 50);
             Assert.True(sizeClass == 0 || size <= SizeClasses.SizeOf(sizeClass - 1) * 1.5);
         }
@@ -113,7 +113,7 @@ public sealed unsafe class MemoryTests
                 var size = random.Next(8) == 0 ? random.Next(1, 20_000) : random.Next(1, 300);
                 var block = heap.Allocate(size, out var sizeClass);
                 Assert.InRange(size, 1, NativeHeap.CapacityOf(block, sizeClass));
-                Assert.Equal(0, (nint)block % 8);
+                Assert.Equal(0, (nint)block % (size % 8 == 0 ? 8 : SizeClasses.Step));
                 var fill = (byte)random.Next(256);
                 new Span<byte>(block, size).Fill(fill);
                 blocks.Add(((nint)block, sizeClass, size, fill));

@@ -77,7 +77,7 @@ public sealed class CountedTreeTests
     public void Elements_added_in_order_fill_the_nodes_and_random_ones_most_of_them()
     {
         const int Size = 30_000;
-        const double BlockAndRoot = 32 + 1;
+        const double BlockAndRoot = 24 + 1;
         Assert.InRange(BytesPerElement(i => i) - BlockAndRoot, 14, 17);
         var random = new Random(1);
         Assert.InRange(BytesPerElement(_ => random.Next()) - BlockAndRoot, 14, 20);

@@ -217,7 +217,7 @@ internal sealed class ModelledSets : IDisposable
         Assert.Equal(members.Contains(probe), set.Contains(new Element(Bytes(probe))));
         Assert.Contains(Read(set.Random((ulong)_random.NextInt64())), members);
         Assert.True(!set.IsIntset || (members.All(IsInteger) && members.Count <= Store.Limits.SetMaxIntsetEntries));
-        Assert.True(entry.MemoryUsage > (set.IsCompact ? 0 : 32 * set.Count));
+        Assert.True(entry.MemoryUsage > (set.IsCompact ? 0 : members.Sum(member => Math.Max(16, 8 + member.Length) + 7)));
 
         SortedSet<string> scanned = new(StringComparer.Ordinal);
         var cursor = 0UL;

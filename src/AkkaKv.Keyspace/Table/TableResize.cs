@@ -1,0 +1,240 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Table;
+
+/// <summary>
+/// Keeps the size of a <see cref="HashTable"/> in step with its entries, a few buckets with each change. A table doubles when its buckets are about three quarters
+/// full, and shrinks to a quarter when they are a ninth full.
+/// </summary>
+/// <remarks>
+/// A large table doubles gradually, as in linear hashing: it splits one bucket for every four entries that it gains, and rests in between. Both arrays have memory only
+/// where they have entries, so an entry costs 11 to 13 bytes at any count, where a table that has just doubled takes 20. If the entries become fewer instead, the
+/// split buckets are merged again.
+/// </remarks>
+internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
+{
+    /// <summary>Tables of this many buckets or more double gradually. In smaller ones the partly used segments would cost what is saved.</summary>
+    public const long GradualFromBuckets = 4096;
+
+    // 6.5 of 9 slots: about an eighth of the buckets then has a second one.
+    private const int GrowAtEntriesPer2Buckets = 13;
+
+    // At this pace the share of entries in second buckets stays below a twelfth; it is a sixteenth when the doubling begins.
+    private const int EntriesPerSplit = 4;
+    private const int MergeAtEntriesPerBucket = 5;
+    private const int ShrinkFactor = 4;
+
+    // Tables up to this many buckets are moved at once, which is as fast as one step.
+    private const long MoveAtOnceBuckets = 16;
+    private const long MaxReservedEntries = 100_000_000;
+    private const int BucketsPerStep = 2;
+    private const int EmptyBucketsPerStep = 32;
+
+    private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
+
+    /// <summary>To be called when an entry was added. True if entries have changed their slots.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool AfterInsert()
+    {
+        if (Surplus(root->Count, root->Main.BucketCount) <= (long)root->MovedBuckets * EntriesPerSplit)
+            return false;
+        if (root->Target.IsNull)
+            return Start(root->Main.BucketCount * 2);
+        root->IsMoveDue = true;
+        return false;
+    }
+
+    /// <summary>To be called when an entry was removed and others are left.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void AfterRemove()
+    {
+        var buckets = root->Main.BucketCount;
+        if (root->Target.IsNull && root->Count < buckets && buckets >= ShrinkFactor)
+            Start(buckets / ShrinkFactor);
+        else if (IsGradual && root->Count < buckets * MergeAtEntriesPerBucket)
+            UndoLastSplit();
+    }
+
+    /// <summary>Moves a few buckets; some must be due.</summary>
+    public void Step()
+    {
+        MoveBuckets(BucketsPerStep, EmptyBucketsPerStep);
+        if (IsGradual)
+            root->IsMoveDue = false;
+    }
+
+    /// <summary>Gives a table without buckets those that it would have after growing to <paramref name="count"/> entries.</summary>
+    public void Reserve(long count)
+    {
+        count = Math.Min(count, MaxReservedEntries);
+        var buckets = (long)BitOperations.RoundUpToPowerOf2((ulong)(count * 2 / GrowAtEntriesPer2Buckets) + 1);
+        var half = buckets / 2;
+        var splits = (Surplus(count, half) / EntriesPerSplit) + 1;
+        var isGradual = half >= GradualFromBuckets && splits < half;
+        root->Main = BucketArray.Create(heap, isGradual ? half : buckets);
+        if (!isGradual)
+            return;
+        root->Target = BucketArray.Create(heap, buckets);
+        root->MovedBuckets = (ulong)splits;
+    }
+
+    /// <summary>Frees the old array, which must be empty, and puts the target in its place.</summary>
+    public void Finish()
+    {
+        root->Main.Free(heap);
+        root->Main = root->Target;
+        root->Target = default;
+        root->MovedBuckets = 0;
+        root->IsMoveDue = false;
+    }
+
+    /// <summary>Entries beyond those at which a table begins to double.</summary>
+    private static long Surplus(long count, long buckets) => count - ((buckets * GrowAtEntriesPer2Buckets) >> 1);
+
+    /// <summary>Begins to resize; true if entries have been moved already.</summary>
+    private bool Start(long bucketCount)
+    {
+        try
+        {
+            root->Target = BucketArray.Create(heap, bucketCount);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Longer chains, then; the next change tries again.
+            return false;
+        }
+
+        root->IsMoveDue = true;
+        if (root->Main.BucketCount > MoveAtOnceBuckets)
+            return false;
+        MoveBuckets((int)MoveAtOnceBuckets, (int)MoveAtOnceBuckets);
+        return true;
+    }
+
+    private void MoveBuckets(int filled, int empty)
+    {
+        while (filled > 0 && empty > 0)
+        {
+            var index = root->MovedBuckets;
+            var bucket = root->Main.Find(index);
+            if (bucket != null && (bucket->Occupied != 0 || bucket->Next != null))
+            {
+                if (!TryMoveEntries(bucket))
+                    return;
+                filled--;
+            }
+            else
+            {
+                empty--;
+            }
+
+            root->Main.ReleaseSegmentEndingAt(index, heap);
+            root->MovedBuckets++;
+            if (root->MovedBuckets > root->Main.Mask)
+            {
+                Finish();
+                return;
+            }
+        }
+
+        if (root->IsGrowing)
+            PrefetchNextStep();
+    }
+
+    /// <summary>Begins to load the entries whose keys the next step will hash: until then there is time.</summary>
+    private void PrefetchNextStep()
+    {
+        for (var index = root->MovedBuckets; index < root->MovedBuckets + BucketsPerStep; index++)
+        {
+            Chain.PrefetchEntries(root->Main.Find(index & root->Main.Mask));
+            Chain.PrefetchSecondBucket(root->Main.Find((index + BucketsPerStep) & root->Main.Mask));
+        }
+    }
+
+    /// <summary>Moves the entries of a bucket. False: there is no memory for it, and they are where they were.</summary>
+    private bool TryMoveEntries(Bucket* first)
+    {
+        var moved = 0;
+        var grows = root->IsGrowing;
+        try
+        {
+            for (var bucket = first; bucket != null; bucket = bucket->Next)
+            {
+                for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
+                {
+                    var slot = BitOperations.TrailingZeroCount(occupied);
+                    var address = bucket->AddressAt(slot);
+
+                    // In a smaller table the number of the bucket has fewer bits of the same hash, so that only growing has to look at the keys.
+                    var hash = grows ? hasher!.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
+                    Chain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
+                    moved++;
+                }
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            TakeBack(first, moved);
+            return false;
+        }
+
+        Chain.Reset(first, heap);
+        return true;
+    }
+
+    /// <summary>Removes the first <paramref name="count"/> entries of a chain of the old array from the new one.</summary>
+    private void TakeBack(Bucket* first, int count)
+    {
+        for (var number = 0; number < count; number++)
+        {
+            var key = Chain.ElementAt(first, number).Entry.Key;
+            var hash = hasher!.Hash(key);
+            var bucket = root->Target.Find(hash & root->Target.Mask);
+            Chain.Remove(bucket, Chain.Find(bucket, key, Bucket.TagOf(hash)), heap);
+        }
+    }
+
+    private void UndoLastSplit()
+    {
+        root->IsMoveDue = false;
+        if (root->MovedBuckets == 0)
+        {
+            root->Target.Free(heap);
+            return;
+        }
+
+        var low = root->MovedBuckets - 1;
+        var high = low + (ulong)root->Main.BucketCount;
+        try
+        {
+            CopyToMain(root->Target.Find(low), low);
+            CopyToMain(root->Target.Find(high), low);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The target still has every entry; the next removal tries again.
+            Chain.Reset(root->Main.Find(low), heap);
+            return;
+        }
+
+        Chain.Reset(root->Target.Find(low), heap);
+        Chain.Reset(root->Target.Find(high), heap);
+        root->Target.ReleaseSegmentStartingAt(low, heap);
+        root->Target.ReleaseSegmentStartingAt(high, heap);
+        root->MovedBuckets = low;
+    }
+
+    private void CopyToMain(Bucket* bucket, ulong index)
+    {
+        for (; bucket != null; bucket = bucket->Next)
+        {
+            for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
+            {
+                var slot = BitOperations.TrailingZeroCount(occupied);
+                Chain.Add(root->Main.Get(index, heap), bucket->TagAt(slot), bucket->AddressAt(slot), heap);
+            }
+        }
+    }
+}
