@@ -135,7 +135,7 @@ public static class Connector
             if (isUnwatched)
                 await ConnectOnThreadAsync(socket, endPoint).WaitAsync(deadline.Token).ConfigureAwait(false);
             else
-                await socket.ConnectAsync(endPoint, deadline.Token).ConfigureAwait(false);
+                await ConnectWatchedAsync(socket, endPoint).WaitAsync(deadline.Token).ConfigureAwait(false);
             return socket;
         }
         catch (OperationCanceledException)
@@ -148,6 +148,35 @@ public static class Connector
             socket?.Dispose();
             throw;
         }
+    }
+
+    /// <summary>When the task of .NET fails at once, it reads the program's symbols for a stack trace. That takes milliseconds, just when a master has died.</summary>
+    private static Task ConnectWatchedAsync(Socket socket, IPEndPoint endPoint)
+    {
+        var done = new TaskCompletionSource();
+        var attempt = new SocketAsyncEventArgs { RemoteEndPoint = endPoint };
+        attempt.Completed += (_, _) => End();
+        if (!socket.ConnectAsync(attempt))
+            End();
+        return done.Task;
+
+        void End()
+        {
+            var error = attempt.SocketError;
+            attempt.Dispose();
+            if (error == SocketError.Success)
+                done.SetResult();
+            else
+                Fail(done, new SocketException((int)error));
+        }
+    }
+
+    private static void Fail(TaskCompletionSource attempt, Exception failure)
+    {
+        attempt.SetException(failure);
+
+        // After a timeout nothing else observes it.
+        _ = attempt.Task.Exception;
     }
 
     /// <summary>After a blocking call .NET does not watch the socket, so our own threads can. Disposing of the socket ends the call.</summary>
@@ -163,10 +192,7 @@ public static class Connector
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {
-                done.SetException(e);
-
-                // After a timeout nothing else observes it.
-                _ = done.Task.Exception;
+                Fail(done, e);
             }
         });
         return done.Task;

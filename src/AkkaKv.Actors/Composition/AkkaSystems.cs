@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Network.Tls;
@@ -46,7 +47,12 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
     }
 
     /// <inheritdoc/>
-    public void WarmUp(ActorSystem local, NodeSettings settings) => local.ActorOf(AttachRehearsal.Props(settings.StateDirectory), "rehearsal");
+    public void WarmUp(ActorSystem local, NodeSettings settings)
+    {
+        if (settings.Roles.HasFlag(RoleSet.Data))
+            local.ActorOf(AttachRehearsal.Props(settings.StateDirectory), "rehearsal");
+        SystemWorkers.Instance.Run(() => FailoverWarmUp.Run(settings));
+    }
 
     /// <inheritdoc/>
     public void Watch(ActorSystem system, Action ended) => _ = system.WhenTerminated.ContinueWith(_ => ended(), TaskScheduler.Default);

@@ -19,7 +19,7 @@ public interface IActorSystems
     /// <summary>Starts the actors that only serve Akka.Cluster.</summary>
     void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory);
 
-    /// <summary>Has code compiled that a data node will need in a hurry. Called once its data are loaded.</summary>
+    /// <summary>Has code compiled that the node will need in a hurry. Called once its data are loaded.</summary>
     void WarmUp(ActorSystem local, NodeSettings settings);
 
     /// <summary>Calls back when the actor system has ended for any reason, also if it has ended already.</summary>

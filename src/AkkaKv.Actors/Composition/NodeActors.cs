@@ -114,11 +114,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
     }
 
     /// <inheritdoc/>
-    public void WarmUp()
-    {
-        if (HasData)
-            context.Systems.WarmUp(Local, _settings);
-    }
+    public void WarmUp() => context.Systems.WarmUp(Local, _settings);
 
     /// <inheritdoc/>
     public void AskToLeave(Action<LeaveVerdict> answered)

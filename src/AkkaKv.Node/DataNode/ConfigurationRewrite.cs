@@ -30,6 +30,10 @@ internal sealed class ConfigurationRewrite
         _file = new RewrittenSettings(disk, settings.StateDirectory);
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
+
+        // Sentinels send CONFIG REWRITE with each change of role, and a failover should not wait for the compiler.
+        if (settings.Cluster.Enabled)
+            _ = FindChanges();
     }
 
     /// <summary>Writes the file. Returns an error's text, or null.</summary>
@@ -63,15 +67,20 @@ internal sealed class ConfigurationRewrite
         }
     }
 
-    private string? RewriteSettings()
+    private List<RewrittenSetting> FindChanges()
     {
-        var changed = Kept()
+        var changes = Kept()
             .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasKept(parameter))
             .SelectMany(parameter => RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings)))
             .Select(setting => (setting.Path, Text: (string?)setting.Text))
             .Concat(ChangedUsers())
-            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.MarkOfDeclared(setting.Path)))
-            .ToList();
+            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.MarkOfDeclared(setting.Path)));
+        return [.. changes];
+    }
+
+    private string? RewriteSettings()
+    {
+        var changed = FindChanges();
         if (changed.Find(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal) && setting.Path.Count(c => c == '.') > 4) is not null)
             return "ERR Rewriting config file: a user's name has a dot in it; such users can only be kept in a file of users";
         var error = Write(() => _file.Write(changed));

@@ -63,6 +63,17 @@ public sealed class ExitWitnessTests : IBeacons
     }
 
     [Fact]
+    public void A_late_request_of_the_ended_process_binds_the_sentinel_no_more()
+    {
+        _probe.Feed(new LeaseMessageArrived(Request));
+        _state = BeaconState.Absent;
+        _probe.Feed(new LinkLost(_probe.LastLink, LinkFailure.Reset)).Pass(300).Connect();
+        _probe.Feed(new LeaseMessageArrived(Request));
+
+        Assert.Single(_probe.Effects.OfType<GrantLease>());
+    }
+
+    [Fact]
     public void Renewals_cost_no_probe()
     {
         for (var renewal = 0; renewal < 5; renewal++)

@@ -1,0 +1,40 @@
+using System.Net.Sockets;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Fencing;
+
+/// <summary>Runs the code of a failover on objects of its own, so that it is loaded and compiled before clients wait for it.</summary>
+internal static class FailoverWarmUp
+{
+    private const string Name = "rehearsal";
+
+    /// <summary>To be called once, on a worker.</summary>
+    public static void Run(NodeSettings settings)
+    {
+        if (settings.Roles.HasFlag(RoleSet.Sentinel))
+            FailoverRehearsal.Run();
+        if (!settings.Cluster.Enabled)
+            return;
+
+        // The first error of a socket compiles and fills the runtime's tables of error codes.
+        _ = new SocketException((int)SocketError.ConnectionRefused);
+        if (settings.Roles.HasFlag(RoleSet.Data))
+            TakeOver();
+    }
+
+    private static void TakeOver()
+    {
+        var lease = new WriteLease(Name, Name, term: 1, new HostPort(Name, 1), now: 0, epoch: 1);
+        lease.Ask(now: 0);
+        foreach (var sentinel in (string[])["a", "b"])
+            lease.OnGrant(new LeaseGrant(Name, Name, Term: 1, AskedAt: 0, sentinel, LengthMs: 100, Needed: 2) { Epoch = 1 }, now: 0);
+        var leadership = new QuorumLeadership(new QuorumStanding(Name), [Name]);
+        leadership.Lead(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
+        if (leadership.NextMark() is { } mark)
+            leadership.Marked(mark, mark.Encode().Length);
+        leadership.Count(long.MaxValue);
+    }
+}
