@@ -69,8 +69,11 @@ internal unsafe struct LargeBlock
     {
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
             return;
-        if (source.Stock is not { } stock || !stock.TryPut((byte*)block, SizeOf(block->Capacity, source)))
+        var size = SizeOf(block->Capacity, source);
+        if (source.Stock is not { } stock)
             source.Free((byte*)block);
+        else if (!stock.TryPut((byte*)block, size))
+            stock.Discard((byte*)block, size);
     }
 
     /// <summary>Changes the capacity of an unlinked block; content up to the smaller one stays. Returns where it is now.</summary>

@@ -68,6 +68,20 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         }
     }
 
+    /// <summary>Frees a block that is not kept. Its pages go back first, because malloc would keep them resident for as long as a block behind them is in use.</summary>
+    public void Discard(byte* block, nuint size)
+    {
+        if (size is >= SizeMin and < LargeBlock.MappedFrom)
+        {
+            var mask = (nuint)Environment.SystemPageSize - 1;
+            var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);
+            if (first < end)
+                source.Release((byte*)first, end - first);
+        }
+
+        source.Free(block);
+    }
+
     /// <summary>Gives back an eighth of what nobody has needed since the last call, largest blocks first; to be called some times a second. Freeing is done in the pool.</summary>
     public void ReleaseSome()
     {
@@ -89,12 +103,12 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
 
     private void Release(nuint bytes)
     {
-        List<nint>? released = null;
+        List<(nint Block, nuint Size)>? released = null;
         foreach (var (size, stack) in _blocks.Reverse())
         {
             while (bytes > 0 && stack.TryPop(out var block))
             {
-                (released ??= []).Add(block);
+                (released ??= []).Add((block, size));
                 _bytes -= size;
                 bytes -= Math.Min(bytes, size);
             }
@@ -105,8 +119,8 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         ThreadPool.UnsafeQueueUserWorkItem(
             blocks =>
             {
-                foreach (var block in blocks)
-                    source.Free((byte*)block);
+                foreach (var (block, size) in blocks)
+                    Discard((byte*)block, size);
             },
             released, preferLocal: false);
     }

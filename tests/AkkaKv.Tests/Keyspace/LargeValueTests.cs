@@ -91,6 +91,19 @@ public sealed unsafe class LargeValueTests
             "The memory is still there.");
     }
 
+    [Fact]
+    public void A_block_that_is_not_kept_gives_back_its_own_whole_pages_and_no_others()
+    {
+        var (block, page) = ((long)_source.Allocate(Length), Environment.SystemPageSize);
+
+        new LargeBlockStock(_source).Discard((byte*)block, Length);
+
+        var (start, end) = _source.Released;
+        Assert.InRange(start - block, 0, page - 1);
+        Assert.InRange(block + Length - end, 0, page - 1);
+        Assert.Equal((0L, 0L, 0L), (start % page, end % page, _source.Taken));
+    }
+
     private static LargeValue Filled(Store store, byte content)
     {
         var value = store.CreateLargeValue(Length);

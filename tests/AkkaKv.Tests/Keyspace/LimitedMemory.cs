@@ -17,6 +17,9 @@ internal sealed unsafe class LimitedMemory : MemorySource
     /// <summary>How often something was refused.</summary>
     public int Refusals { get; private set; }
 
+    /// <summary>The last range whose pages were given back.</summary>
+    public (long Start, long End) Released { get; private set; }
+
     public override byte* Map(nuint size) => Take((byte*)NativeMemory.AlignedAlloc(Check(size), size), size, zeroed: true);
 
     public override void Unmap(byte* block, nuint size)
@@ -25,7 +28,11 @@ internal sealed unsafe class LimitedMemory : MemorySource
         NativeMemory.AlignedFree(block);
     }
 
-    public override void Release(byte* block, nuint size) => NativeMemory.Clear(block, size);
+    public override void Release(byte* block, nuint size)
+    {
+        Released = ((long)block, (long)(block + size));
+        NativeMemory.Clear(block, size);
+    }
 
     public override void Populate(byte* block, nuint size)
     {
