@@ -136,9 +136,14 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
 
         if (_held is { IsWaiting: true } held)
+        {
+            // Thousands of clients may wait for one fsync or acknowledgement, and only a few receive buffers are pooled.
+            ReleaseInput();
             held.Then = HeldReplies.Next.Receive;
-        else
-            FinishBatch();
+            return;
+        }
+
+        FinishBatch();
     }
 
     private bool TryDefer()

@@ -117,6 +117,7 @@ public sealed class TcpConnectionTests
             await pair.HangUpAsync();
             await pair.Connection.Closed.Task.WaitAsync(Deadline);
             Assert.Equal(8, pair.Traffic.Received);
+            Assert.False(pair.Connection.HasReceiveBuffer);
         }
     }
 
@@ -427,6 +428,8 @@ public sealed class TcpConnectionTests
 
         /// <summary>So many bytes are answered together.</summary>
         public int RequestLength { get; set; }
+
+        public bool HasReceiveBuffer => Buffer.Length > 0;
 
         public void GoOn() => ContinueReceiving();
 

@@ -103,6 +103,19 @@ public sealed class UnconfirmedReplyTests : IDisposable
     }
 
     [Fact]
+    public void A_client_whose_reply_waits_keeps_the_start_of_its_next_request_but_no_receive_buffer()
+    {
+        _quorum.Offset++;
+        var client = Connect("GET key\r\n*2\r\n$4\r\nECHO\r\n$5\r\nhel");
+        Assert.Contains("qbuf=21 qbuf-free=43 ", Connect("CLIENT LIST TYPE normal\r\n").Sent, StringComparison.Ordinal);
+
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+        client.Arrive("lo\r\n");
+        RunPosted();
+        Assert.Equal("$-1\r\n$5\r\nhello\r\n", client.Sent);
+    }
+
+    [Fact]
     public void No_reply_follows_those_that_were_dropped()
     {
         _quorum.Offset++;
