@@ -163,6 +163,22 @@ public sealed class Database
         return new Entry(slot);
     }
 
+    /// <summary>
+    /// As <see cref="SetString"/> for a key that has just been found and keeps its expiry, without another lookup. False, and nothing done, unless the key holds a
+    /// string inside its block and the new one suits that block. Entries stay valid.
+    /// </summary>
+    public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
+    {
+        var block = entry.Block;
+        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValuePlace.IsWorthKeeping(block, value.Length))
+            return false;
+        Contents.Marks.BeforeChange(block);
+        value.CopyTo(block.ValueRoom(value.Length));
+        block.SetValueLength(value.Length);
+        block.Form = StringForm.Plain;
+        return true;
+    }
+
     /// <summary>The bytes of a large string value, to be read without hurry; null if it is not worth that. To be disposed of.</summary>
     public unsafe SharedValue? Share(Entry entry)
     {

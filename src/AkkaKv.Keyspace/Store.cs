@@ -65,16 +65,7 @@ public sealed class Store : IDisposable
     public EncodingLimits Limits { get; } = new();
 
     /// <summary>Number of large values that were removed and are not freed yet; see <see cref="ReclaimSome"/>.</summary>
-    public long ReclaimCount
-    {
-        get
-        {
-            var count = 0L;
-            foreach (var database in _databases)
-                count += database.Contents.Reclaimer.Count;
-            return count;
-        }
-    }
+    public long ReclaimCount => _heaps.ReclaimCount;
 
     /// <summary>Bytes of <see cref="UsedMemory"/> that belong to them.</summary>
     public long ReclaimBytes

@@ -21,6 +21,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private readonly BlockGuard? _guard;
     private LargeBlock* _largeBlocks;
     private long _largeBytes;
+    private long _reclaimCount;
     private HeapContext _context;
     private bool _disposed;
 
@@ -58,7 +59,9 @@ internal sealed unsafe class NativeHeap : IDisposable
         set
         {
             _context.UsedBytes -= UsedBytes;
+            _context.ReclaimCount -= _reclaimCount;
             _context = value;
+            _context.ReclaimCount += _reclaimCount;
             _context.UsedBytes += UsedBytes;
             _pages.Context = value;
         }
@@ -81,6 +84,13 @@ internal sealed unsafe class NativeHeap : IDisposable
 
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
     public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
+
+    /// <summary>Notes a change in the number of values that wait in the <see cref="Values.Reclaimer"/>.</summary>
+    public void CountReclaims(long change)
+    {
+        _reclaimCount += change;
+        _context.ReclaimCount += change;
+    }
 
     /// <summary>Pages that are cut into blocks of a class.</summary>
     public long PageCount(int sizeClass) => _pageCounts[sizeClass];
@@ -263,6 +273,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         Array.Clear(_pageCounts);
         Array.Clear(_usedBlocks);
         Count(-UsedBytes);
+        CountReclaims(-_reclaimCount);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -31,6 +31,7 @@ internal sealed unsafe class Reclaimer(NativeHeap heap)
             if (!ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Enqueue((nint)entry.Address);
+                heap.CountReclaims(1);
                 WaitingBytes += entry.Cost + ValueTypes.StructureOf(entry).CostOf(entry);
                 return;
             }
@@ -50,6 +51,7 @@ internal sealed unsafe class Reclaimer(NativeHeap heap)
             if (ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Dequeue();
+                heap.CountReclaims(-1);
                 entry.FreeBlocks(heap);
             }
 

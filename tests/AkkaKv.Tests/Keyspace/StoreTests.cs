@@ -1,10 +1,42 @@
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Sets;
 using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace;
 
 public sealed class StoreTests
 {
+    [Fact]
+    public void A_string_that_is_overwritten_in_place_keeps_its_expiry_and_a_snapshot_its_old_value()
+    {
+        using var store = new Store(1, hashSeed: 1, guarded: true);
+        var entry = store[0].SetString("key"u8, "10"u8, expireAtMs: 5);
+        using var snapshot = store.TryBeginSnapshot()!;
+        Assert.False(store[0].TryOverwriteString(default, "9"u8));
+        Assert.False(store[0].TryOverwriteString(entry, new byte[entry.Block.ValueCapacity + 1]));
+        Assert.True(store[0].TryOverwriteString(entry, "9"u8));
+        Assert.Equal(("9", 5L), (Text(store[0].Find("key"u8).StringValue), entry.ExpireAtMs));
+
+        var saved = "";
+        Assert.True(snapshot.Continue(100, ref saved, static (ref string text, int _, Entry old) => text += Text(old.StringValue)));
+        Assert.Equal("10", saved);
+    }
+
+    [Fact]
+    public void Values_that_wait_to_be_freed_count_in_the_store_that_has_their_database()
+    {
+        using var loaded = new Store(1, hashSeed: 1);
+        using var store = new Store(1, hashSeed: 1);
+        var set = loaded[0].CreateSet("set"u8);
+        for (var i = 0; i < 1000; i++)
+            set.Add(Numbered(i));
+        loaded[0].Remove("set"u8);
+        store.Adopt(loaded);
+        Assert.Equal((0L, 1L), (loaded.ReclaimCount, store.ReclaimCount));
+        store.Clear();
+        Assert.Equal(0, store.ReclaimCount);
+    }
+
     [Fact]
     public void A_store_has_sixteen_empty_databases_that_take_no_memory()
     {

@@ -67,7 +67,7 @@ internal static class CounterCommands
         }
 
         byte[] text = value.ToHumanText();
-        Entry result = context.StoreString(key, text, entry.Exists ? entry.ExpireAtMs : Database.NoExpiry);
+        Entry result = context.UpdateString(key, entry, text);
         result.Form = StringForm.Text;
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrbyfloat"u8, key);
         context.Reply.Bulk(text);
@@ -98,7 +98,7 @@ internal static class CounterCommands
 
         Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
         Utf8Formatter.TryFormat(sum, digits, out int length);
-        context.StoreString(key, digits[..length], entry.Exists ? entry.ExpireAtMs : Database.NoExpiry);
+        context.UpdateString(key, entry, digits[..length]);
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrby"u8, key);
         context.Reply.Integer(sum);
     }

@@ -45,6 +45,19 @@ internal static class StringLookup
         return entry;
     }
 
+    /// <summary>As <see cref="StoreString"/> for a key that keeps its expiry; <paramref name="found"/> is the result of the lookup just before.</summary>
+    public static Entry UpdateString(this CommandContext context, ReadOnlySpan<byte> key, Entry found, ReadOnlySpan<byte> value)
+    {
+        if (!context.Database.TryOverwriteString(found, value))
+        {
+            return context.StoreString(key, value, found.Exists ? found.ExpireAtMs : Database.NoExpiry);
+        }
+
+        context.Touch(found);
+        context.SignalModified(key);
+        return found;
+    }
+
     /// <summary>As <see cref="StoreString"/> for a value that owes nothing to the old one, as SET's does and INCR's does not: the key counts as overwritten.</summary>
     public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
