@@ -5,7 +5,13 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Finds out for how long the keyspace lets a message wait: what clients feel of a long command, or of many that wait for each other. Asked and read on one thread, answered on the keyspace's turn.</summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
+    /// <summary>By default the cron has a turn for every two looks.</summary>
+    private const int QuietLooksMax = 2;
+
     private KeyspaceTurn? _turn;
+    private long _turnCount;
+    private long _progressAt;
+    private int _quietLooks;
     private long _askedAt;
     private volatile bool _isWaiting;
 
@@ -17,11 +23,17 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     {
         if (_isWaiting)
             return now - _askedAt;
+        var turnCount = _turn?.Engine.Statistics.TurnCount ?? 0;
+        if (turnCount != _turnCount)
+            (_turnCount, _progressAt, _quietLooks) = (turnCount, now, 0);
+        else
+            _quietLooks++;
 
-        // An idle keyspace lets nothing wait, and need not be woken to say so.
-        if (_turn is { IsUnderWay: false })
+        // A keyspace that is between two turns lets nothing wait, and need not be woken to say so. If even its cron stays away, it may be kept from running.
+        var isBetweenTurns = _turn is { IsUnderWay: false };
+        if (isBetweenTurns && _quietLooks < QuietLooksMax)
             return 0;
-        _askedAt = now;
+        _askedAt = isBetweenTurns ? _progressAt : now;
         _isWaiting = true;
 
         // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile.

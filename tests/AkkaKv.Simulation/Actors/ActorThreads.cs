@@ -34,9 +34,9 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
     }
 
     /// <summary>As the product's inline dispatcher does, mostly runs a mailbox on the caller's thread.</summary>
-    public void Borrow(IRunnable mailbox)
+    public void Borrow(IRunnable mailbox, bool isKeyspace)
     {
-        if (_keyspaceHolds > 0)
+        if (isKeyspace && _keyspaceHolds > 0)
         {
             _held.Add(_scheduled.AddLast(mailbox));
             return;
@@ -57,7 +57,7 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         }
     }
 
-    /// <summary>The keyspace begins a long command, and takes no message until <see cref="ReleaseKeyspace"/>. Only for a process without a sentinel, whose monitors borrow threads too.</summary>
+    /// <summary>The keyspace begins a long command, and takes no message until <see cref="ReleaseKeyspace"/>.</summary>
     public void HoldKeyspace() => _keyspaceHolds++;
 
     public void ReleaseKeyspace()

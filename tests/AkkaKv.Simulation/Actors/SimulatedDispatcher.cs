@@ -12,7 +12,7 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
 
     public SimulatedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
         : base(config, prerequisites) =>
-        _dispatcher = new SimulatedDispatcher(this, ((SimulatedScheduler)prerequisites.Scheduler).Threads, config.GetBoolean("inline"));
+        _dispatcher = new SimulatedDispatcher(this, ((SimulatedScheduler)prerequisites.Scheduler).Threads, config.GetBoolean("inline"), isKeyspace: !config.GetBoolean("never-waits"));
 
     public override MessageDispatcher Dispatcher() => _dispatcher;
 
@@ -22,11 +22,12 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
 
         private readonly ActorThreads _threads;
         private readonly bool _isInline;
+        private readonly bool _isKeyspace;
 
-        public SimulatedDispatcher(MessageDispatcherConfigurator configurator, ActorThreads threads, bool isInline)
+        public SimulatedDispatcher(MessageDispatcherConfigurator configurator, ActorThreads threads, bool isInline, bool isKeyspace)
             : base(configurator)
         {
-            (_threads, _isInline) = (threads, isInline);
+            (_threads, _isInline, _isKeyspace) = (threads, isInline, isKeyspace);
             Throughput = MessagesPerRun;
         }
 
@@ -42,7 +43,7 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
         protected override void ExecuteTask(IRunnable run)
         {
             if (_isInline)
-                _threads.Borrow(run);
+                _threads.Borrow(run, _isKeyspace);
             else
                 _threads.Schedule(run);
         }
