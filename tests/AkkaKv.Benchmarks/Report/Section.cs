@@ -30,10 +30,10 @@ internal sealed record Section(string Name, string Mode, string Full, string Smo
         new("replication", "replication --akkakv PATH", "--rounds 1"),
         new("large", "redis --akkakv PATH --peers redis,valkey --tests set_4k,get_4k,set_64k,get_64k,set_1m,get_1m --pipelines 1", "--rounds 6 --round-ms 60"),
         new("latency", "latency --akkakv PATH", "--rate 20000 --seconds 4 --keys 1000000", "--rate 1000 --seconds 1 --keys 1000"),
-        new("router", "router --akkakv PATH", "--rounds 1 --seconds 1"),
+        new("router", "router --akkakv PATH", "--rounds 3 --seconds 1"),
         new("slots", "slots --akkakv PATH --rounds 1", "--keys 100000", "--keys 5000"),
         new("shards", "shards --akkakv PATH --rounds 1", "--keys 300000", "--keys 20000"),
-        new("cache", "cache --akkakv PATH --policies allkeys-lru", "--seconds 12 --megabytes 50", "--seconds 2 --megabytes 20 --rate 1000"),
+        new("cache", "cache --akkakv PATH --policies allkeys-lru", "--seconds 12 --megabytes 20", "--seconds 2 --megabytes 20 --rate 1000"),
     ];
 
     public string Command(bool isSmoke) => $"{Mode} {(isSmoke ? Smoke : Full)}".TrimEnd();

@@ -16,9 +16,7 @@ internal sealed record Estimate(double Median, double Low, double High)
         return new Estimate((sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2, sorted[outside], sorted[^(outside + 1)]);
     }
 
-    public override string ToString() => ToString("F2");
-
-    public string ToString(string format) => $"{Median.ToString(format)} ({Low.ToString(format)} to {High.ToString(format)})";
+    public override string ToString() => Low == High ? $"{Median:F2}" : $"{Median:F2} ({Low:F2} to {High:F2})";
 
     /// <summary>How many rounds at each end lie outside of the interval, by the sign test: each round falls below the median as a coin shows heads.</summary>
     private static int Outside(int rounds)

@@ -42,11 +42,10 @@ internal static class ShardsComparison
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
         using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
         Console.WriteLine($"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
-        Console.WriteLine();
-        Console.WriteLine($"| | one master | {options.Shards} shards | shards / one | Redis Cluster / redis-server |");
-        Console.WriteLine("|---|---|---|---|---|");
+        var columns = hasRedis ? .. : ..^1;
+        Markdown.Header(new[] { "", "one master", $"{options.Shards} shards", "shards / one", "Redis Cluster / redis-server" }[columns]);
         var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, options.Keys), BytesPerKey(several, options.Keys * options.Shards));
-        Console.WriteLine($"| bytes for each of {options.Keys:N0} keys at a master | {bytesOfOne:F1} | {bytesOfSeveral:F1} | {bytesOfSeveral / bytesOfOne:F2} | |");
+        Row($"bytes for each of {options.Keys:N0} keys at a master", $"{bytesOfOne:F1}", $"{bytesOfSeveral:F1}", $"{bytesOfSeveral / bytesOfOne:F2}", "");
         foreach (var (name, pipeline, requests, way) in Rows.Where(row => row.Way == Way.Router || options.Keys >= KeysPerShard))
         {
             var test = BenchmarkTest.Of(name);
@@ -63,7 +62,7 @@ internal static class ShardsComparison
             var theirs = way != Way.Masters || redis is null || redisCluster is null
                 ? null
                 : one.StillDuring(() => several.StillDuring(() => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
-            Console.WriteLine($"| {name} -P {pipeline} {words}, thousand/s | {ours.First / 1000:F1} | {ours.Second / 1000:F1} | {ours.Ratio} | {theirs?.Ratio} |");
+            Row($"{name} -P {pipeline} {words}, thousand/s", $"{ours.First / 1000:F1}", $"{ours.Second / 1000:F1}", ours.Ratio, theirs?.Ratio ?? "");
 
             int PortOf(LocalProcesses topology) => way == Way.Router ? topology.RouterPort : topology.MasterPort(0);
 
@@ -71,6 +70,8 @@ internal static class ShardsComparison
         }
 
         return 0;
+
+        void Row(params string[] cells) => Markdown.Row(cells[columns]);
     }
 
     private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };
