@@ -37,6 +37,8 @@ internal static class PauseProbe
     /// <summary>Loads the first node, and returns the longest pause of each.</summary>
     private static List<(string, double)> Measure((string Name, int Port)[] nodes, FootprintOptions options)
     {
+        // A node notices a pause only at its next tick, so one from its start could otherwise count after the reset.
+        Thread.Sleep(Step);
         foreach (var (_, port) in nodes)
         {
             using var connection = new RespConnection(port);
