@@ -232,6 +232,9 @@ internal sealed class NodeAssociation : AssociationHandle
         Abort();
         _link?.OnClosed(this);
         _ended.TrySetResult();
+
+        // Akka.Remote takes milliseconds to stop its actors. If a master has died, votes wait for this socket thread meanwhile.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }
 

@@ -43,7 +43,7 @@ internal sealed class LeaseBook
     public bool IsFree => _holder is null;
 
     /// <summary>Whether the master refuses connections, and this sentinel keeps its promise to it because the shard has a quorum.</summary>
-    public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } && _monitor.Master.Link.IsRefusedAfterLoss;
+    public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
 
     /// <inheritdoc cref="ExitWitness.EndedRunId"/>
     public string EndedRunId => _witness.EndedRunId;
