@@ -6,19 +6,17 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class RebootedMasterTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
-    public void A_subscriber_gets_messages_again()
+    public void A_subscriber_that_may_have_missed_messages_is_disconnected()
     {
         Start(new() { NodesPerShard = 1, Sentinels = 1, HasQuorum = false });
-        var (subscriber, messages) = (Connect(Router), new List<string>());
-        subscriber.Pushed += message => messages.Add(message[2].Text);
+        var subscriber = Connect(Router);
         Ask(subscriber, "SUBSCRIBE", "news");
-        AwaitReply("1", Node(1), "PUBLISH", "news", "before");
+        World.Run(1_000);
+        Assert.True(subscriber.IsOpen);
 
         Node(1).CutPower();
 
-        Await("the subscription", () => Ask(Node(1), "PUBLISH", "news", "after") == "1");
-        World.Run(100);
-        Assert.Equal(["before", "after"], messages);
+        Await("the end of the connection", () => subscriber.WasClosedByServer, timeoutMs: 21_000);
     }
 
     [Fact]
