@@ -19,8 +19,11 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Buffers that have grown beyond it are not kept.</summary>
     private const int BufferLengthKept = 64 * 1024;
 
-    /// <summary>The first byte of Akka.Remote's frames that have a message.</summary>
-    private const byte MessageTag = 0x0A;
+    /// <summary>The first byte of Akka.Remote's frames that have a message, an acknowledgement, or both.</summary>
+    private const byte PayloadTag = 0x0A;
+
+    /// <summary>The first byte of the acknowledgement in such a frame.</summary>
+    private const byte AcknowledgementTag = 0x0A;
 
     private readonly Stream _stream;
     private readonly HeartbeatLink? _link;
@@ -37,6 +40,8 @@ internal sealed class NodeAssociation : AssociationHandle
     private bool _isClosing;
     private bool _hasOffered;
     private volatile bool _takesHeartbeats;
+    private volatile bool _hasSentMessage;
+    private volatile bool _isUnread;
 
     /// <param name="local">This node's address.</param>
     /// <param name="remote">The other node's.</param>
@@ -63,6 +68,9 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>How long the other node may take to show that it has got something.</summary>
     public TimeSpan Patience { get; }
 
+    /// <summary>Whether this node has called the other.</summary>
+    public bool IsOutbound { get; init; }
+
     /// <summary>Whether the other node has offered to take <see cref="HeartbeatFrames"/>.</summary>
     public bool TakesHeartbeats => _takesHeartbeats;
 
@@ -84,6 +92,17 @@ internal sealed class NodeAssociation : AssociationHandle
             return false;
         HeartbeatBatch.Flush(this);
         return true;
+    }
+
+    /// <summary>Akka.Remote has accepted a connection from the same node, and not used it yet. From now on it drops what arrives by the one on which it writes.</summary>
+    /// <remarks>
+    /// It expects the other node to write on the new connection. But that node may have abandoned its call, after a timeout or on learning that this node has restarted, and write on
+    /// this one for as long as it is open. So a message that still arrives here closes it, and both nodes call again.
+    /// </remarks>
+    public void OnInboundAccepted()
+    {
+        if (IsOutbound || _hasSentMessage)
+            _isUnread = true;
     }
 
     /// <summary>Begins to send what was written.</summary>
@@ -124,6 +143,9 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
+    /// <summary>When two nodes have called each other at once, each writes one bare acknowledgement on the connection that it otherwise only reads.</summary>
+    private static bool HasMessage(ReadOnlySpan<byte> frame) => frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
+
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {
         if (!Append(payload))
@@ -132,8 +154,11 @@ internal sealed class NodeAssociation : AssociationHandle
         // Behind Akka.Remote's greeting, before which nothing else may come.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
             Append(HeartbeatFrames.Offer);
-        if (payload is [MessageTag, ..])
+        if (HasMessage(payload))
+        {
+            _hasSentMessage = true;
             _link?.OnUsed(this);
+        }
         Flush();
         return true;
     }
@@ -256,6 +281,8 @@ internal sealed class NodeAssociation : AssociationHandle
                 _heartbeats.Deliver(frame);
             else if (frame.SequenceEqual(HeartbeatFrames.Offer))
                 _takesHeartbeats = true;
+            else if (_isUnread && HasMessage(frame))
+                throw new IOException("Akka.Remote no longer reads this connection.");
             else
                 listener.Notify(new InboundPayload(ByteString.CopyFrom(frame)));
             start += frameLength;

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Remote;
 using Akka.Remote.Transport;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Network;
@@ -70,6 +71,8 @@ public sealed class NodeTransport : Transport
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
+        // No actor, because the event must be handled before Akka.Remote writes on the new connection.
+        System.EventStream.Subscribe(new ReplyRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
         _acceptors = TcpAcceptors.Open(host, Config.GetInt("port"), ListenBacklog, socket => _ = WelcomeAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
@@ -86,7 +89,7 @@ public sealed class NodeTransport : Transport
         deadline.CancelAfter(_handshakeTimeout);
         try
         {
-            return Open(remoteAddress, await CallWithEitherSecretAsync(remoteAddress, deadline.Token).ConfigureAwait(false));
+            return Open(remoteAddress, await CallWithEitherSecretAsync(remoteAddress, deadline.Token).ConfigureAwait(false), isOutbound: true);
         }
         catch (Exception e) when (IsExpected(e))
         {
@@ -154,15 +157,27 @@ public sealed class NodeTransport : Transport
         }
     }
 
-    private NodeAssociation Open(Address remote, Stream stream)
+    private NodeAssociation Open(Address remote, Stream stream, bool isOutbound)
     {
         var association = new NodeAssociation(
             _local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout,
             length => _log.Error("A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
-            HeartbeatLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")));
+            HeartbeatLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")))
+        {
+            IsOutbound = isOutbound,
+        };
         _associations[association] = true;
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;
+    }
+
+    private void OnAssociated(AssociatedEvent associated)
+    {
+        if (!associated.IsInbound)
+            return;
+        var remote = associated.RemoteAddress.WithProtocol(SchemeIdentifier);
+        foreach (var association in _associations.Keys.Where(association => association.RemoteAddress.Equals(remote)))
+            association.OnInboundAccepted();
     }
 
     private async Task WelcomeAsync(Socket socket, IPEndPoint caller)
@@ -184,7 +199,7 @@ public sealed class NodeTransport : Transport
             var (current, previous) = _secret.Value;
             var remote = Address.Parse(await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
             var listener = await _listener.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
-            listener.Notify(new InboundAssociation(Open(remote, stream)));
+            listener.Notify(new InboundAssociation(Open(remote, stream, isOutbound: false)));
         }
         catch (Exception e) when (IsExpected(e) || e is UriFormatException)
         {

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Remote;
+using Akka.Remote.Transport;
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Tests.Support;
+using Google.Protobuf;
+
+namespace AkkaKv.Tests.Remoting;
+
+/// <summary>Connections that one of the two nodes gives up while they open.</summary>
+public sealed class AbandonedCallTests
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_node_hears_a_peer_again_that_has_abandoned_a_second_connection(bool calledFirst, bool isClosed)
+    {
+        using var node = new NodeSystem();
+        using var peer = new NodeSystem();
+        node.Echo("echo");
+        peer.Echo("echo");
+        await (calledFirst ? node.At(peer, "echo") : peer.At(node, "echo")).Ask<string>("first", Deadline);
+
+        using var abandoned = await CallAsync(node, inTheNameOf: peer);
+        if (isClosed)
+            abandoned.Close();
+
+        await peer.AwaitAssertAsync(() => peer.At(node, "echo").Ask<string>("again", TimeSpan.FromSeconds(1)), Deadline);
+    }
+
+    [Fact]
+    public async Task A_bare_acknowledgement_does_not_close_a_connection_that_is_no_longer_read()
+    {
+        using var node = new NodeSystem(settings: "akka.remote.system-message-ack-piggyback-timeout = 100ms");
+        using var peer = new NodeSystem();
+        peer.Echo("echo");
+        await node.At(peer, "echo").Ask<string>("first", Deadline);
+        using var second = await CallAsync(node, inTheNameOf: peer);
+        using var deadline = new CancellationTokenSource(Deadline);
+        byte[] acknowledgement;
+        do
+            acknowledgement = await Frames.ReadAsync(second, lengthMax: 1000, deadline.Token);
+        while (acknowledgement[0] != 0x0A);
+
+        using var received = new MemoryStream();
+        await Frames.WriteAsync(received, acknowledgement, deadline.Token);
+        received.Position = 0;
+        var connection = new NodeAssociation(peer.Address, node.Address, received, frameLengthMax: 1000, Deadline, _ => { }) { IsOutbound = true };
+        connection.OnInboundAccepted();
+        connection.ReadHandlerSource.SetResult(new ActorHandleEventListener(peer.TestActor));
+
+        await peer.ExpectMsgAsync<InboundPayload>(Deadline);
+    }
+
+    /// <summary>Opens a connection as the peer's Akka.Remote would, and waits until the node has taken it.</summary>
+    private static async Task<NetworkStream> CallAsync(NodeSystem node, NodeSystem inTheNameOf)
+    {
+        var events = node.CreateTestProbe();
+        node.Sys.EventStream.Subscribe(events, typeof(AssociatedEvent));
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        await new NodeHandshake(NodeSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString()).CallAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
+        await Frames.WriteAsync(stream, Greeting(inTheNameOf), CancellationToken.None);
+        await events.FishForMessageAsync<AssociatedEvent>(associated => associated.IsInbound, Deadline);
+        return stream;
+    }
+
+    /// <summary>Akka.Remote's ASSOCIATE, with the sender's address and uid.</summary>
+    private static byte[] Greeting(NodeSystem sender)
+    {
+        using var origin = new MemoryStream();
+        using (var fields = new CodedOutputStream(origin))
+        {
+            fields.WriteRawTag(0x0A);
+            fields.WriteString(sender.Address.System);
+            fields.WriteRawTag(0x12);
+            fields.WriteString(sender.Address.Host);
+            fields.WriteRawTag(0x18);
+            fields.WriteInt32(sender.Address.Port!.Value);
+            fields.WriteRawTag(0x22);
+            fields.WriteString("tcp");
+        }
+
+        return Field(0x12, [0x08, 0x01, .. Field(0x12, [.. Field(0x0A, origin.ToArray()), 0x11, .. BitConverter.GetBytes((long)AddressUidExtension.Uid(sender.Sys))])]);
+
+        static byte[] Field(byte tag, byte[] value) => [tag, (byte)value.Length, .. value];
+    }
+}
