@@ -148,8 +148,9 @@ internal sealed class NodeAssociation : AssociationHandle
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {
+        // False means "try again". Akka.Remote would do so with its greeting until the handshake times out, and ignore that the connection has ended.
         if (!Append(payload))
-            return false;
+            return Volatile.Read(ref _isClosing);
 
         // Behind Akka.Remote's greeting, before which nothing else may come.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))

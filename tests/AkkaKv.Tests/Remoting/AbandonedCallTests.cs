@@ -57,6 +57,22 @@ public sealed class AbandonedCallTests
         await peer.ExpectMsgAsync<InboundPayload>(Deadline);
     }
 
+    [Fact]
+    public async Task A_call_that_ends_right_behind_the_handshake_fails_at_once()
+    {
+        using var node = new NodeSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
+        node.Sys.EventStream.Subscribe(node.TestActor, typeof(AssociationErrorEvent));
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var address = node.Address.WithPort(((IPEndPoint)listener.LocalEndpoint).Port);
+
+        node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
+        using var stream = new EndsBehindWelcome(await listener.AcceptSocketAsync());
+        await new NodeHandshake(NodeSystem.Secret, address.WithProtocol("tcp").ToString()).AnswerAsync(stream, objection: null, CancellationToken.None);
+
+        await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
+    }
+
     /// <summary>Opens a connection as the peer's Akka.Remote would, and waits until the node has taken it.</summary>
     private static async Task<NetworkStream> CallAsync(NodeSystem node, NodeSystem inTheNameOf)
     {
@@ -90,5 +106,14 @@ public sealed class AbandonedCallTests
         return Field(0x12, [0x08, 0x01, .. Field(0x12, [.. Field(0x0A, origin.ToArray()), 0x11, .. BitConverter.GetBytes((long)AddressUidExtension.Uid(sender.Sys))])]);
 
         static byte[] Field(byte tag, byte[] value) => [tag, (byte)value.Length, .. value];
+    }
+
+    /// <summary>An empty frame ends a connection as its loss does, and can be in one packet with the handshake's last frame.</summary>
+    private sealed class EndsBehindWelcome(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    {
+        private int _frameCount;
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+            base.WriteAsync(++_frameCount == 2 ? (byte[])[.. buffer.Span, .. new byte[Frames.HeaderLength]] : buffer, cancellationToken);
     }
 }
