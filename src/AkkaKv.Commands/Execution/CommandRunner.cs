@@ -191,6 +191,12 @@ internal sealed class CommandRunner
         {
             next = place.Next;
             ClientSession session = place.Value;
+            if (session.Host.HasHungUp)
+            {
+                // A later request can overtake the message that ends this wait. What it would get here would be lost.
+                continue;
+            }
+
             var blocked = (BlockedOnKeys)session.Blocked!;
             _context.Session = session;
             _context.Row = blocked.Row;

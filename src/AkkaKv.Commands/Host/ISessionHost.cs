@@ -18,6 +18,9 @@ public interface ISessionHost
     /// <summary>Whether the client has sent more than what was executed up to now. Only while its session waits.</summary>
     bool HasMoreInput => false;
 
+    /// <summary>Whether the client is known to have hung up. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.</summary>
+    bool HasHungUp => false;
+
     /// <summary>The sizes that CLIENT LIST shows, in bytes.</summary>
     ConnectionBuffers Buffers { get; }
 

@@ -345,6 +345,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     bool ISessionHost.HasMoreInput => NextRequest < Batch.Count || HasUnreadInput;
 
+    bool ISessionHost.HasHungUp => HasPeerEnded;
+
     void ISessionHost.OutputReady()
     {
         if (_sendsAtEnd || _turn is null)

@@ -112,6 +112,21 @@ public sealed class RequestRoundTests : ITurns, IDisposable
         RunPosted();
     }
 
+    [Fact]
+    public void A_client_that_has_hung_up_gets_no_element_from_a_later_push_that_joins_an_earlier_round()
+    {
+        Arrive("BLPOP jobs 0", "BLPOP jobs 0");
+        RunPosted();
+        Arrive("PING", "PING");
+        _clients[0].HangUp();
+        Arrive("RPUSH jobs first second", "PING");
+        RunPosted();
+
+        Assert.Equal(("", true), (_clients[0].Sent, _clients[0].IsClosed));
+        Assert.EndsWith("first\r\n", _clients[1].Sent, StringComparison.Ordinal);
+        Assert.Equal(1, _node.Do("LLEN", "jobs").Integer);
+    }
+
     bool ITurns.Receive(object message)
     {
         _turn.Begin();
@@ -126,16 +141,18 @@ public sealed class RequestRoundTests : ITurns, IDisposable
     /// <summary>Each request comes from a new client, all in one round of the socket thread.</summary>
     private void Arrive(params string[] requests)
     {
+        var count = _clients.Count + requests.Length;
         foreach (var request in requests)
         {
             var socket = new MemorySocket();
             _clients.Add(socket);
             new ClientConnection(socket, _context).Begin(_turn);
-            _outside.HasEventsLeft = _clients.Count < requests.Length;
+            _outside.HasEventsLeft = _clients.Count < count;
             socket.Arrive(request + "\r\n");
         }
 
         _outside.AtEnd.ForEach(action => action());
+        _outside.AtEnd.Clear();
     }
 
     private int RunPosted()

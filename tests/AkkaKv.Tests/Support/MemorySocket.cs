@@ -40,6 +40,13 @@ internal sealed class MemorySocket : ConnectedSocket
         _owner?.OnReadable();
     }
 
+    /// <summary>The peer ends its stream while the connection does not receive.</summary>
+    public void HangUp()
+    {
+        _io.IsEnded = true;
+        _owner?.OnPeerEnded();
+    }
+
     public override void SetKeepalive(int seconds)
     {
     }
@@ -67,6 +74,10 @@ internal sealed class MemorySocket : ConnectedSocket
         public ReadOnlyMemory<byte> Unread { get; set; }
 
         public StringBuilder Sent { get; } = new();
+
+        public bool IsEnded { get; set; }
+
+        public override bool HasPeerEnded => IsEnded;
 
         public override bool IsDrained => Unread.IsEmpty;
 
