@@ -39,6 +39,13 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
+    /// <summary>A snapshot has replaced the data, and the disk has nothing of it. The link may confirm it before the turn ends and <see cref="SetFsynced"/> says so.</summary>
+    public void DataReplaced()
+    {
+        if (Fsynced is not null)
+            Volatile.Write(ref _fsynced, 0);
+    }
+
     /// <summary>The master has asked for a confirmation of this offset.</summary>
     public void AckRequested(long offset)
     {

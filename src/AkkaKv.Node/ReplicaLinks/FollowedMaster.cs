@@ -219,6 +219,7 @@ internal sealed class FollowedMaster
         _context.Engine.KeyChanges.DataLoaded(nowMs);
         Session.Failed.Forget();
         _listener.DataAdopted();
+        Offsets.DataReplaced();
         _upstream.Post(new UpstreamMessage.Adopted(generation, old));
     }
 

@@ -7,6 +7,7 @@ using AkkaKv.Node;
 using AkkaKv.Persistence;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
@@ -72,27 +73,4 @@ public abstract class ReplayTest : IDisposable
     private protected void AssertTargetEqualsSource(Func<byte[], bool>? isWanted = null) => Assert.Equal(
         KeysOf(Source.Node).Where(it => isWanted?.Invoke(it.Key) ?? true).Select(it => it.Description).Order(),
         KeysOf(Target.Node).Select(it => it.Description).Order());
-
-    private sealed class NoLog : ILog
-    {
-        public void Debug(string format, params object?[] arguments)
-        {
-        }
-
-        public void Info(string format, params object?[] arguments)
-        {
-        }
-
-        public void Warning(string format, params object?[] arguments)
-        {
-        }
-
-        public void Error(string format, params object?[] arguments)
-        {
-        }
-
-        public void Error(Exception cause, string format, params object?[] arguments)
-        {
-        }
-    }
 }

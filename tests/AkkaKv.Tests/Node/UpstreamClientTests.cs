@@ -1,0 +1,139 @@
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Settings;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.LifeCycle;
+using AkkaKv.Tests.Support;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>A real link to a master and the keyspace's side of it. The test is the master, and decides when each of the two actors runs.</summary>
+public sealed class UpstreamClientTests : IDisposable
+{
+    /// <summary>An RDB file without keys and without a checksum.</summary>
+    private const string EmptySnapshot = "REDIS0010\u00ff\0\0\0\0\0\0\0\0";
+
+    private readonly TestNode _node = new();
+    private readonly Outside _outside = new();
+    private readonly ReplicationController _replication;
+    private readonly KeyspaceTurn _turn;
+
+    public UpstreamClientTests()
+    {
+        var machine = Machine.Real with { Network = _outside, Workers = new ManualWorkers() };
+        var settings = NodeSettings.Read(new Dictionary<string, SettingEntry>(), machine.Disk, out _);
+        var context = new ReplicationContext(() => _node.Engine, _outside, machine, _outside.Log);
+        _replication = new ReplicationController(settings, _node.Settings, new TlsContext(new TlsSettings()), new TrafficCounters(), fence: null, context, _outside);
+        _turn = new KeyspaceTurn(_node.Engine, new(machine.Clock, quorum: null), fence: null, machine);
+        _replication.Start();
+        _replication.Release();
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    [Theory]
+    [InlineData(5000L, "REPLCONF ACK 100 FACK 0")]
+    [InlineData(null, "REPLCONF ACK 100")]
+    public void The_first_confirmation_after_a_snapshot_says_nothing_of_what_the_disk_had_before(long? fsynced, string expected)
+    {
+        _replication.SetFsynced(fsynced);
+        ReceiveSnapshot();
+
+        // The link is faster than the end of the turn that adopts the snapshot.
+        RunKeyspace();
+        RunLink();
+
+        Assert.EndsWith(expected, string.Join(' ', _outside.Socket.Sent.TrimEnd().Split("\r\n").Where(line => line[0] is not ('*' or '$'))), StringComparison.Ordinal);
+    }
+
+    /// <summary>Up to where the loaded snapshot is posted to the keyspace.</summary>
+    private void ReceiveSnapshot()
+    {
+        _replication.ReplicaOf("master", 6379);
+        RunLink();
+        RunKeyspace();
+        RunLink();
+        foreach (var answer in (string[])["+PONG\r\n", "+OK\r\n+OK\r\n+OK\r\n", $"+FULLRESYNC {new string('a', 40)} 100\r\n${EmptySnapshot.Length}\r\n{EmptySnapshot}"])
+        {
+            _outside.Socket.Arrive(answer);
+            RunLink();
+        }
+
+        Assert.IsType<UpstreamWork.Adopt>(Assert.Single(_outside.ToKeyspace));
+    }
+
+    private void RunLink()
+    {
+        while (_outside.ToLink.TryDequeue(out var message))
+            _outside.Link.Handle((UpstreamMessage)message);
+    }
+
+    private void RunKeyspace()
+    {
+        while (_outside.ToKeyspace.TryDequeue(out var message))
+            ((IKeyspaceWork)message).Execute(_turn);
+    }
+
+    private sealed class Inbox : Queue<object>, IMailbox
+    {
+        public void Post(object message) => Enqueue(message);
+    }
+
+    private sealed class Outside : UnreachableNetwork, IReplicationActors, ILinkActor, IReplicationListener
+    {
+        public MemorySocket Socket { get; } = new();
+
+        public Inbox ToKeyspace { get; } = new();
+
+        public Inbox ToLink { get; } = new();
+
+        public UpstreamClient Link { get; private set; } = null!;
+
+        public IMailbox Keyspace => ToKeyspace;
+
+        public IMailbox Mailbox => ToLink;
+
+        public ILog Log { get; } = new NoLog();
+
+        public bool OwesAnswers => false;
+
+        public override void Connect(ConnectRequest request, Action<ConnectResult> done) => done(new ConnectResult(Socket));
+
+        public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore)
+        {
+            Link = createCore(this);
+            return ToLink;
+        }
+
+        public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) => throw new NotSupportedException();
+
+        public string? KeepAside(string reason) => null;
+
+        public void StartTimer(object message, TimeSpan delay)
+        {
+        }
+
+        public void YieldProcessor()
+        {
+        }
+
+        public void StatusChanged()
+        {
+        }
+
+        public void PromotedFrom(string host, int port)
+        {
+        }
+
+        public void LeadershipEnded()
+        {
+        }
+
+        public void DataAdopted()
+        {
+        }
+    }
+}
