@@ -171,7 +171,9 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
             return;
         Step(UpstreamInput.LoadCompleted.Instance);
-        if (_connection is { } connection)
+
+        // While it receives, the buffer belongs to the socket's thread.
+        if (_connection is { } connection && !_isReceiving)
             Advance(connection);
     }
 

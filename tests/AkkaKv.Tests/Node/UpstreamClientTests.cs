@@ -49,6 +49,21 @@ public sealed class UpstreamClientTests : IDisposable
         Assert.EndsWith(expected, string.Join(' ', _outside.Socket.Sent.TrimEnd().Split("\r\n").Where(line => line[0] is not ('*' or '$'))), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_link_does_not_read_its_buffer_before_the_socket_thread_has_handed_it_over()
+    {
+        ReceiveSnapshot();
+        RunKeyspace();
+        _outside.Socket.Arrive("*1\r\n$4\r\nPING\r\n");
+
+        while (_outside.ToLink.Peek() is not UpstreamMessage.Received)
+            _outside.Link.Handle((UpstreamMessage)_outside.ToLink.Dequeue());
+        Assert.DoesNotContain(_outside.ToKeyspace, message => message is AppliedCommands);
+
+        RunLink();
+        Assert.Single(_outside.ToKeyspace, message => message is AppliedCommands);
+    }
+
     /// <summary>Up to where the loaded snapshot is posted to the keyspace.</summary>
     private void ReceiveSnapshot()
     {
