@@ -66,8 +66,8 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
         Connection.Send(output);
     }
 
-    /// <summary>The actor is about to look.</summary>
-    public void Look() => Volatile.Write(ref _isAwake, 0);
+    /// <summary>The actor is about to look. A full fence: after a plain write it could read the stream's old end while <see cref="TryWake"/> still sees the flag.</summary>
+    public void Look() => Interlocked.Exchange(ref _isAwake, 0);
 }
 
 /// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
