@@ -3,9 +3,6 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Streams;
-using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
@@ -15,7 +12,7 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 /// <remarks>
 /// Every method that changes the database ends the validity of the entries and spans it gave out before. Spans of its own entries may be
-/// passed to it as arguments.
+/// passed to it as arguments. <see cref="KeyTransfers"/> renames, moves and copies keys.
 /// </remarks>
 public sealed class Database
 {
@@ -131,7 +128,7 @@ public sealed class Database
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);
             old.Form = StringForm.Plain;
-            SetExpiry(old, expireAtMs);
+            Contents.SetExpiry(old, expireAtMs);
             return new Entry(slot);
         }
 
@@ -149,17 +146,17 @@ public sealed class Database
         if (slot.Exists)
         {
             entry.AccessClock = old.AccessClock;
-            ForgetExpiringFields(old);
+            Contents.ForgetExpiringFields(old);
             Replace(slot, entry);
             Contents.Reclaimer.Free(old);
         }
         else
         {
-            slot = Insert(hash, entry);
+            slot = Contents.Insert(hash, entry);
             Announce(key);
         }
 
-        SetExpiry(entry, expireAtMs);
+        Contents.SetExpiry(entry, expireAtMs);
         return new Entry(slot);
     }
 
@@ -206,7 +203,7 @@ public sealed class Database
         if (!slot.Exists)
         {
             entry = EntryBlock.Create(Heap, key, length, length, expirySpace: false);
-            Insert(hash, entry);
+            Contents.Insert(hash, entry);
             Announce(key);
         }
         else
@@ -261,7 +258,7 @@ public sealed class Database
             return false;
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
-        TakeOut(hash, slot);
+        Contents.TakeOut(hash, slot);
         if (entry.IsOutlined && entry.ValueCapacity >= DetachFrom)
         {
             remains = new DetachedMemory(Heap.DetachLarge(entry.ValueAddress), Heap.Context.Source, keys: 1);
@@ -297,109 +294,7 @@ public sealed class Database
             old.FreeHead(Heap);
         }
 
-        SetExpiry(entry, expireAtMs);
-        return true;
-    }
-
-    /// <summary>
-    /// Gives a key another name, with its value and expiry; a key that had that name is removed. False if there is no key <paramref name="from"/>.
-    /// </summary>
-    public bool Rename(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
-    {
-        CheckLength(to.Length);
-        var fromHash = Table.Hash(from);
-        var toHash = Table.Hash(to);
-        Table.Step();
-        var source = Table.Find(from, fromHash).Entry;
-        if (source.IsNull)
-            return false;
-        if (from.SequenceEqual(to))
-            return true;
-
-        // What may want memory comes first: without it nothing has changed.
-        var overwritten = Table.Find(to, toHash);
-        Contents.Marks.BeforeChange(source);
-        if (overwritten.Exists)
-            Contents.Marks.BeforeChange(overwritten.Entry);
-        var hasExpiry = source.ExpireAtMs != NoExpiry;
-        var entry = source.Successor(Heap, Heap, to, hasExpiry);
-        if (hasExpiry)
-            Contents.Expiry.Replace(source, entry);
-
-        if (overwritten.Exists)
-        {
-            var old = overwritten.Entry;
-            TakeOut(toHash, overwritten);
-            Contents.Reclaimer.Free(old);
-        }
-
-        Contents.Groups?.Remove(source.Key);
-        Table.Remove(fromHash, Table.Find(source.Key, fromHash));
-        ForgetExpiringFields(source);
-        source.FreeHead(Heap);
-        Insert(toHash, entry);
-        NoteExpiringFields(entry);
-        if (entry.IsStructured)
-            Heap.Walks.Moved(entry);
-        Announce(to);
-        return true;
-    }
-
-    /// <summary>
-    /// Moves a key with its value and expiry to another database of the same store. False if there is no such key here, or one there.
-    /// </summary>
-    /// <exception cref="ArgumentException">The target is this database.</exception>
-    public bool MoveTo(ReadOnlySpan<byte> key, Database target)
-    {
-        if (ReferenceEquals(target, this))
-            throw new ArgumentException("The target is the same database.", nameof(target));
-        var hash = Table.Hash(key);
-        var targetHash = target.Table.Hash(key);
-        Table.Step();
-        target.Table.Step();
-        var slot = Table.Find(key, hash);
-        if (!slot.Exists || target.Table.Find(key, targetHash).Exists)
-            return false;
-
-        var source = slot.Entry;
-        Contents.Marks.BeforeChange(source);
-        var expireAtMs = source.ExpireAtMs;
-        if (expireAtMs != NoExpiry)
-            target.Contents.Expiry.EnsureRoom();
-        if (source.IsStructured)
-        {
-            // The blocks of a structure belong to the database's heap.
-            var copy = Copy(source, key, target.Heap);
-            TakeOut(hash, slot);
-            Contents.Reclaimer.Free(source);
-            target.Place(copy, expireAtMs);
-            return true;
-        }
-
-        var entry = source.Successor(Heap, target.Heap, key, expireAtMs != NoExpiry);
-        TakeOut(hash, slot);
-        source.FreeHead(Heap);
-
-        target.Insert(targetHash, entry);
-        target.NoteExpiringFields(entry);
-        target.SetExpiry(entry, expireAtMs);
-        target.Announce(key);
-        return true;
-    }
-
-    /// <summary>
-    /// Gives another key, in this or another database of the store, a copy of a key's value and expiry, whatever it had before. False if there is no key <paramref name="from"/>, or it
-    /// is the target itself.
-    /// </summary>
-    public bool CopyTo(ReadOnlySpan<byte> from, Database target, ReadOnlySpan<byte> to)
-    {
-        CheckLength(to.Length);
-        var source = Find(from).Block;
-        if (source.IsNull || (ReferenceEquals(target, this) && from.SequenceEqual(to)))
-            return false;
-
-        target.PrepareToPlace(to, source.ExpireAtMs);
-        target.Place(Copy(source, to, target.Heap), source.ExpireAtMs);
+        Contents.SetExpiry(entry, expireAtMs);
         return true;
     }
 
@@ -458,7 +353,7 @@ public sealed class Database
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
             return Contents.Expiry.ResumeSome(places);
-        NoteExpiringFields(Find(key).Block);
+        Contents.NoteExpiringFields(Find(key).Block);
         return true;
     }
 
@@ -529,49 +424,14 @@ public sealed class Database
         return old;
     }
 
-    private static void CheckLength(int length)
+    internal static void CheckLength(int length)
     {
         if ((uint)length > MaxLength)
             throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private Slot SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
-
-    private void Replace(Slot slot, EntryBlock successor) => new ValuePlace(Contents, slot).Replace(successor);
-
-    /// <summary>A copy of an entry under another name in another or the same heap. Its expiry has room if there is one, and is not set.</summary>
-    private EntryBlock Copy(EntryBlock source, ReadOnlySpan<byte> key, NativeHeap heap)
-    {
-        var copy = EntryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
-        copy.TakeNature(source);
-        source.Value.CopyTo(copy.Value);
-        if (!source.IsStructured)
-            return copy;
-        try
-        {
-            ValueTypes.StructureOf(source).Copy(source, copy, heap, Contents.Hasher);
-            return copy;
-        }
-        catch (OutOfMemoryException)
-        {
-            copy.FreeBlocks(heap);
-            throw;
-        }
-    }
-
-    /// <summary>Does what <see cref="Place"/> may need memory for, while nothing has changed.</summary>
-    private void PrepareToPlace(ReadOnlySpan<byte> key, long expireAtMs)
-    {
-        var overwritten = Table.Find(key, Table.Hash(key));
-        if (overwritten.Exists)
-            Contents.Marks.BeforeChange(overwritten.Entry);
-        if (expireAtMs != NoExpiry)
-            Contents.Expiry.EnsureRoom();
-    }
-
     /// <summary>Puts a new entry into the table, in place of one with the same key if there is one.</summary>
-    private Slot Place(EntryBlock entry, long expireAtMs)
+    internal Slot Place(EntryBlock entry, long expireAtMs)
     {
         var hash = Table.Hash(entry.Key);
         Table.Step();
@@ -580,30 +440,22 @@ public sealed class Database
         {
             var old = slot.Entry;
             Contents.Marks.BeforeChange(old);
-            ForgetExpiringFields(old);
+            Contents.ForgetExpiringFields(old);
             Replace(slot, entry);
             Contents.Reclaimer.Free(old);
         }
         else
         {
-            slot = Insert(hash, entry);
+            slot = Contents.Insert(hash, entry);
             Announce(entry.Key);
         }
 
-        NoteExpiringFields(entry);
-        SetExpiry(entry, expireAtMs);
+        Contents.NoteExpiringFields(entry);
+        Contents.SetExpiry(entry, expireAtMs);
         return slot;
     }
 
-    /// <summary>Puts an entry into the table, in which its key must not be.</summary>
-    private Slot Insert(ulong hash, EntryBlock entry)
-    {
-        var slot = Table.Insert(hash, entry);
-        Contents.Groups?.Add(entry.Key);
-        return slot;
-    }
-
-    private void Announce(ReadOnlySpan<byte> key)
+    internal void Announce(ReadOnlySpan<byte> key)
     {
         if (_replaced is { } before)
         {
@@ -616,46 +468,8 @@ public sealed class Database
         }
     }
 
-    /// <summary>Sets or ends the expiry of an entry that has room for one if it needs it.</summary>
-    private void SetExpiry(EntryBlock entry, long expireAtMs)
-    {
-        var old = entry.ExpireAtMs;
-        if (old == expireAtMs)
-            return;
-        if (expireAtMs == NoExpiry)
-            Contents.Expiry.Remove(entry);
-        else if (old == NoExpiry)
-            Contents.Expiry.Add(entry, expireAtMs);
-        else
-            Contents.Expiry.Change(entry, expireAtMs);
-    }
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private Slot SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
 
-    /// <summary>Takes an entry out of the table and the expiry index, without freeing it.</summary>
-    private void TakeOut(ulong hash, Slot slot)
-    {
-        var entry = slot.Entry;
-        if (entry.ExpireAtMs != NoExpiry)
-            Contents.Expiry.Remove(entry);
-        ForgetExpiringFields(entry);
-        Contents.Groups?.Remove(entry.Key);
-        Table.Remove(hash, slot);
-    }
-
-    /// <summary>A hash of which fields expire, or a stream with idempotent ids, has come to its key.</summary>
-    private void NoteExpiringFields(EntryBlock entry)
-    {
-        if (entry.HasExpiringFields)
-            Contents.ExpiringHashes.Set(entry.Key, new HashView(entry, Contents.Hasher).NextFieldExpiryMs);
-        else if (ProducersRoot.HasProducers(entry))
-            Contents.ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
-    }
-
-    /// <summary>To be called before an entry loses its key.</summary>
-    private void ForgetExpiringFields(EntryBlock entry)
-    {
-        if (entry.HasExpiringFields)
-            Contents.ExpiringHashes.Remove(entry.Key);
-        else if (ProducersRoot.HasProducers(entry))
-            Contents.ExpiringProducers.Remove(entry.Key);
-    }
+    private void Replace(Slot slot, EntryBlock successor) => new ValuePlace(Contents, slot).Replace(successor);
 }

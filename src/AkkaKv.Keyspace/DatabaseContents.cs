@@ -4,6 +4,8 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace;
 
@@ -76,6 +78,57 @@ internal sealed unsafe class DatabaseContents : IDisposable
         Groups = grouping is null ? null : new GroupCounts(grouping);
         for (var entries = Entries; Groups is not null && entries.MoveNext();)
             Groups.Add(entries.Current.Key);
+    }
+
+    /// <summary>Puts an entry into the table, in which its key must not be.</summary>
+    public Slot Insert(ulong hash, EntryBlock entry)
+    {
+        var slot = Table.Insert(hash, entry);
+        Groups?.Add(entry.Key);
+        return slot;
+    }
+
+    /// <summary>Sets or ends the expiry of an entry that has room for one if it needs it.</summary>
+    public void SetExpiry(EntryBlock entry, long expireAtMs)
+    {
+        var old = entry.ExpireAtMs;
+        if (old == expireAtMs)
+            return;
+        if (expireAtMs == Database.NoExpiry)
+            Expiry.Remove(entry);
+        else if (old == Database.NoExpiry)
+            Expiry.Add(entry, expireAtMs);
+        else
+            Expiry.Change(entry, expireAtMs);
+    }
+
+    /// <summary>Takes an entry out of the table and the expiry index, without freeing it.</summary>
+    public void TakeOut(ulong hash, Slot slot)
+    {
+        var entry = slot.Entry;
+        if (entry.ExpireAtMs != Database.NoExpiry)
+            Expiry.Remove(entry);
+        ForgetExpiringFields(entry);
+        Groups?.Remove(entry.Key);
+        Table.Remove(hash, slot);
+    }
+
+    /// <summary>A hash of which fields expire, or a stream with idempotent ids, has come to its key.</summary>
+    public void NoteExpiringFields(EntryBlock entry)
+    {
+        if (entry.HasExpiringFields)
+            ExpiringHashes.Set(entry.Key, new HashView(entry, Hasher).NextFieldExpiryMs);
+        else if (ProducersRoot.HasProducers(entry))
+            ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
+    }
+
+    /// <summary>To be called before an entry loses its key.</summary>
+    public void ForgetExpiringFields(EntryBlock entry)
+    {
+        if (entry.HasExpiringFields)
+            ExpiringHashes.Remove(entry.Key);
+        else if (ProducersRoot.HasProducers(entry))
+            ExpiringProducers.Remove(entry.Key);
     }
 
     /// <summary>One more must dispose the contents before they are freed.</summary>
