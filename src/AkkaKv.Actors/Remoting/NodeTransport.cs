@@ -167,16 +167,29 @@ public sealed class NodeTransport : Transport
             IsOutbound = isOutbound,
         };
         _associations[association] = true;
+        if (isOutbound)
+            CloseOtherCalls(association);
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;
     }
+
+    /// <summary>
+    /// Akka.Remote uses one call to a node at a time. If it abandons one that is under way, as when the node's former process is removed from the membership, it neither reads
+    /// nor closes that connection, while the other node writes all its messages there.
+    /// </summary>
+    private void CloseOtherCalls(NodeAssociation call)
+    {
+        foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))
+            other.Close();
+    }
+
+    private IEnumerable<NodeAssociation> ConnectionsTo(Address remote) => _associations.Keys.Where(association => association.RemoteAddress.Equals(remote));
 
     private void OnAssociated(AssociatedEvent associated)
     {
         if (!associated.IsInbound)
             return;
-        var remote = associated.RemoteAddress.WithProtocol(SchemeIdentifier);
-        foreach (var association in _associations.Keys.Where(association => association.RemoteAddress.Equals(remote)))
+        foreach (var association in ConnectionsTo(associated.RemoteAddress.WithProtocol(SchemeIdentifier)))
             association.OnInboundAccepted();
     }
 

@@ -34,6 +34,22 @@ public sealed class AbandonedCallTests
     }
 
     [Fact]
+    public async Task A_node_hears_a_peer_again_that_has_taken_a_call_which_the_node_abandoned()
+    {
+        using var node = new NodeSystem();
+        using var peer = new NodeSystem();
+        peer.Echo("echo");
+        peer.Sys.EventStream.Subscribe(peer.TestActor, typeof(AssociatedEvent));
+
+        // As when the membership removes the peer's former process while the call is under way.
+        node.At(peer, "echo").Tell("first", ActorRefs.NoSender);
+        ((IRemoteActorRefProvider)((ExtendedActorSystem)node.Sys).Provider).Quarantine(peer.Address, uid: null);
+        await peer.ExpectMsgAsync<AssociatedEvent>(Deadline);
+
+        await node.AwaitAssertAsync(() => node.At(peer, "echo").Ask<string>("again", TimeSpan.FromSeconds(1)), Deadline);
+    }
+
+    [Fact]
     public async Task A_bare_acknowledgement_does_not_close_a_connection_that_is_no_longer_read()
     {
         using var node = new NodeSystem(settings: "akka.remote.system-message-ack-piggyback-timeout = 100ms");
