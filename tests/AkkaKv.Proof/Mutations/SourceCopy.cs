@@ -8,7 +8,7 @@ internal sealed class SourceCopy : IDisposable
     private const string Output = "bin/Release/net10.0";
 
     private static readonly string[] NotSources = ["bin", "obj", "node_modules"];
-    private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
     private static readonly string[] BuildOptions = ["-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-mutants-");
@@ -91,6 +91,8 @@ internal sealed class SourceCopy : IDisposable
     private async Task BuildAsync(string project, params string[] options)
     {
         var (code, written) = await RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions, .. options]);
+        if (code == -1)
+            throw new TimeoutException($"The build of {project} took more than {BuildTimeMax.TotalMinutes} minutes.");
         if (code != 0)
             throw new InvalidDataException($"A mutant does not compile:\n{written}");
     }
