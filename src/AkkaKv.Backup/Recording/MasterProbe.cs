@@ -9,6 +9,7 @@ namespace AkkaKv.Backup.Recording;
 internal sealed class MasterProbe(RecordingRun run, ServerConnection connection, LayoutWatch cluster) : IDisposable
 {
     private const long UsersIntervalMs = 2_000;
+    private const long ReadingDelayMaxMs = 2_000;
 
     private bool _lacksCheckpoints;
     private long _usersDueAt = long.MinValue;
@@ -61,6 +62,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
 
     private async Task<Checkpoint> CommitAsync(RespValue mark, long askedMs, Round round, Hold? hold, CancellationToken stop)
     {
+        RequireTimely(round);
         var answeredMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
         if (hold is not null)
         {
@@ -111,11 +113,19 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
 
     private Checkpoint Parse(string info, SlotSet slots, bool hasSplitSlot, Round round)
     {
+        RequireTimely(round);
         if (!long.TryParse(FindField(info, "master_repl_offset"), CultureInfo.InvariantCulture, out var offset))
             throw Unreadable("INFO");
         if (FindField(info, "role") != "master")
             throw new BackupException(Failure.Unreachable, $"{Address} is no longer a master");
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
+    }
+
+    /// <summary>A checkpoint bears the time at which it was asked for. One that was read much later would put later writes and flushes before that time.</summary>
+    private void RequireTimely(Round round)
+    {
+        if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)
+            throw new BackupException(Failure.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to tell its offset");
     }
 
     private BackupException Unreadable(string command) => new(Failure.Other, $"{Address} has sent an unexpected reply to {command}");

@@ -148,6 +148,23 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
     }
 
     [Fact]
+    public void A_checkpoint_that_was_stuck_in_the_network_dates_no_later_write_or_flush()
+    {
+        Start(SingleServer);
+        var follower = Follow();
+        foreach (var connection in follower.Connections)
+            connection.Stall(4_000_000);
+        World.Run(3_500);
+
+        var beforeMs = Tool.UnixMs;
+        Ask(Node(1), "FLUSHALL");
+        AwaitPoint();
+
+        Assert.All(Archive.Points.Where(point => point.TimeMs < beforeMs), point => Assert.Equal(0, Archive.Count(point, "FLUSHALL")));
+        Assert.InRange(Assert.Single(Archive.Chains[0].Facts.Events).TimeMs, beforeMs - 2, beforeMs + 10);
+    }
+
+    [Fact]
     public void A_missing_permission_fails_the_start_unless_it_is_for_the_users()
     {
         Start(SingleServer);
