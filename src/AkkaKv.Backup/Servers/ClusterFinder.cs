@@ -39,7 +39,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             }
 
             var views = round.Asked.Select(round.Views.GetValueOrDefault).OfType<NodeView>().ToList();
-            if (Choose(views, isFinal: round.Pending.Count == 0, out var master) is { } layout)
+            if (Choose(views, isFinal: round.Pending.Count == 0, out var master) is { } layout && (_last is not null || IsServed(layout, views)))
             {
                 deadlineMs = Math.Min(deadlineMs, loop.NowMs + GraceMs);
                 if (loop.NowMs >= deadlineMs || round.Pending.TrueForAll(contact => contact.IsSlow))
@@ -52,7 +52,12 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             }
             else if (round.Pending.Count == 0)
             {
-                throw Explain(round, views);
+                var failure = Explain(round, views);
+
+                // Until a layout is found, the id may be that of a node with another cluster's directory.
+                if (_last is null)
+                    _clusterId = "";
+                throw failure;
             }
             else if (!await round.Changed.WaitAsync(askAgainAtMs - loop.NowMs, stop))
             {
@@ -63,6 +68,10 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             }
         }
     }
+
+    /// <summary>The first layout says which cluster is meant. A master that its sentinels do not back may have lost its disk, or may have another cluster's directory.</summary>
+    private static bool IsServed(ClusterLayout layout, List<NodeView> views) =>
+        views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
     private async Task AskAsync(Contact contact, Round round, CancellationToken stop)
     {

@@ -41,6 +41,9 @@ internal sealed record NodeView(HostPort Address, InfoLines Info)
 
     public bool HoldsLease => IsMaster && Info["write_lease"] == "held";
 
+    /// <summary>False for a server that needs no lease.</summary>
+    public bool LacksLease => Info["write_lease"] is "awaited" or "lost";
+
     /// <summary>Empty if it has none, or has not learned it yet.</summary>
     public string ClusterId => ClusterIds.IsId(Info["cluster_id"]) ? Info["cluster_id"] : "";
 

@@ -1,6 +1,8 @@
 using AkkaKv.Backup;
+using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
@@ -62,6 +64,40 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
 
         Assert.Contains("not known to belong to this cluster", _failure);
         Assert.Equal(id, _found.ClusterId);
+    }
+
+    [Fact]
+    public void A_former_master_that_has_lost_its_disk_does_not_stand_for_the_cluster()
+    {
+        Start(Options(hasShards: false) with { HasQuorum = false });
+        var id = Info(Node(1), "replication", "cluster_id");
+        Kill(Node(1));
+        Await("a failover", () => Master != Node(1));
+        Kill([.. World.SentinelHosts]);
+        Node(1).Disk.Mount().DeleteDirectory(Node(1).Directory, recursive: true);
+        Restart(Node(1));
+
+        var search = Tool.Start((loop, stop) => LayoutWatch.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Node(1))), AccessTo(Node(1)), long.MaxValue, stop));
+        World.Run(500);
+        Restart([.. World.SentinelHosts]);
+
+        Assert.Equal(id, AwaitEnd(search).ClusterId);
+    }
+
+    [Fact]
+    public void A_master_with_the_directory_of_another_cluster_does_not_stand_for_the_routers_cluster()
+    {
+        Start(new ClusterOptions());
+        var id = Info(Node(1), "replication", "cluster_id");
+        Kill([.. World.DataHosts]);
+        ForeignDirectory.ChangeId(Node(1), id, new string('f', id.Length));
+        Restart(Node(1));
+
+        var search = Tool.Start((loop, stop) => LayoutWatch.FindFirstAsync(loop, new ClusterFinder(loop, AccessTo(Router)), AccessTo(Router), long.MaxValue, stop));
+        World.Run(1_000);
+        Restart(Node(2), Node(3));
+
+        Assert.Equal(id, AwaitEnd(search).ClusterId);
     }
 
     [Fact]

@@ -27,6 +27,16 @@ internal sealed class ForeignDirectory
 
     private ForeignDirectory(ClusterWorld world, Host node, string ownId, string foreignId) => (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
 
+    /// <summary>Rewrites the cluster id in the directory of a node that does not run. False if it has another one.</summary>
+    public static bool ChangeId(Host host, string from, string to)
+    {
+        if (ReadRecord(host) is not { } record || record.ClusterId != from)
+            return false;
+        var file = new DiskSnapshot.SavedFile(PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
+        host.Disk.Restore(new DiskSnapshot([], [file]), path => path == file.Path);
+        return true;
+    }
+
     private static bool Begin(FaultScene scene, Host node)
     {
         var world = scene.World;
@@ -61,11 +71,8 @@ internal sealed class ForeignDirectory
     private void OnStarting(Host host)
     {
         var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);
-        if (host != _node || ReadRecord(host) is not { } record || record.ClusterId != from)
-            return;
-        _world.Trace.Note(host.Name, $"gets the directory of cluster {to}");
-        var file = new DiskSnapshot.SavedFile(PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
-        host.Disk.Restore(new DiskSnapshot([], [file]), path => path == file.Path);
+        if (host == _node && ChangeId(host, from, to))
+            _world.Trace.Note(host.Name, $"gets the directory of cluster {to}");
     }
 
     /// <summary>Sentinels that return with empty disks take the id of the data nodes that they hear, which must not be this one alone.</summary>

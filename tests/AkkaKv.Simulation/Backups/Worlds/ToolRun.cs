@@ -102,10 +102,7 @@ internal abstract class ToolRun
 
     /// <summary>Whether a job may give up in this way.</summary>
     protected virtual bool IsExpected(BackupException failure, long startedAtMs) =>
-        failure.IsTransient || (Faults.WereOnSince(startedAtMs) && (failure.Message.Contains("has no cluster id", StringComparison.Ordinal) || RefusesForeignNode(failure)));
-
-    /// <summary>Until a failover, a router names the master's address even if a node of another cluster answers there.</summary>
-    private bool RefusesForeignNode(BackupException failure) => HasForeignNode && failure.Message.Contains("but the source is the cluster", StringComparison.Ordinal);
+        failure.IsTransient || (Faults.WereOnSince(startedAtMs) && failure.Message.Contains("has no cluster id", StringComparison.Ordinal));
 
     protected void Await(string what, Func<bool> isDone)
     {
