@@ -7,7 +7,11 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class ClusterTests
 {
     /// <summary>Seeds that have failed. A change of the code can change their worlds, so each fault of the product also has a test of its own.</summary>
-    public static TheoryData<ulong> FormerFailures => [.. PinnedSeeds.WithoutTools, 3000054, 3000168, 3003003, 3030013, 3030245, 5000135, 6000242, 6000285, 8000352, 8000377, 9000615];
+    public static TheoryData<ulong> FormerFailures =>
+    [
+        .. PinnedSeeds.WithoutTools, 3000054, 3000168, 3003003, 3030013, 3030245, 5000135, 6000242, 6000285, 8000352, 8000377, 9000615,
+        10000682, 10000691, 10000738, 10001299, 10001315,
+    ];
 
     [Theory]
     [MemberData(nameof(FormerFailures))]

@@ -108,8 +108,18 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         what = $"{what} (as of {timeMs} ms{string.Concat(report.Warnings.Select(warning => $"; {warning}"))})";
         if (report.TimeMs < atMs && !Warns("writes are missing"))
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
-        Ledger.Check(what, numbers, Warns("were moving") ? 0 : timeMs - 1, timeMs + LateWriteMaxMs, report.IsOrdered);
+
+        // A flush is dated by its master's clock. If that has jumped, only the point before the flush is certain.
+        var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump") ? FindPointBefore(report.TimeMs.Value) : timeMs;
+        Ledger.Check(what, numbers, completeUntilMs - 1, timeMs + LateWriteMaxMs, report.IsOrdered);
 
         bool Warns(string text) => report.Warnings.Any(warning => warning.Contains(text, StringComparison.Ordinal));
+    }
+
+    private long FindPointBefore(long unixMs)
+    {
+        var search = Tool.Start(async (loop, stop) => await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).FindPointsAsync(unixMs - 1, stop), "list");
+        Await("end of the listing", () => search.HasEnded);
+        return search.GetResult().Before is { } point ? TrueMsOf(point.TimeMs) : 0;
     }
 }
