@@ -15,7 +15,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
 
     private readonly ReplyReader _reader = new();
     private string _closeReason = "it closed the connection";
-    private long? _epoch;
+    private RespValue _description = RespValue.Null;
 
     /// <summary>Subscribes and asks. With HELLO 3 events arrive as pushes, so the same connection can carry questions.</summary>
     public void Begin()
@@ -65,16 +65,26 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// <summary>Takes the epoch out of the reply to SENTINEL MASTER, and the address out of the one that follows it: an array of two.</summary>
     private void Hear(RespValue reply)
     {
-        if (reply.Items.Count == 2)
-        {
-            if (_epoch is { } epoch && int.TryParse(reply[1].Text, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
-                link.Post(new MasterChanged(masterName, reply[0].Text, port, epoch));
+        if (reply.Items.Count > 2)
+            _description = reply;
+        if (reply.Items is not [var host, var port] || !BelongsToEpoch(host.Text, port.Text))
             return;
-        }
-        for (var i = 0; i + 1 < reply.Items.Count; i += 2)
+        if (long.TryParse(FindField("config-epoch"), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
+            && int.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            if (reply[i].Text == "config-epoch" && long.TryParse(reply[i + 1].Text, NumberStyles.None, CultureInfo.InvariantCulture, out var epoch))
-                _epoch = epoch;
+            link.Post(new MasterChanged(masterName, host.Text, number, epoch));
         }
     }
+
+    /// <summary>
+    /// A sentinel with a slow disk shows a new epoch at once, but names the new master only when that is on the disk. So an address counts if the description has it too,
+    /// or, during that sentinel's own failover, if it is the promoted replica's.
+    /// </summary>
+    private bool BelongsToEpoch(string host, string port)
+    {
+        var isDescribed = (FindField("ip"), FindField("port")) == (host, port);
+        return FindField("flags").Contains("failover_in_progress", StringComparison.Ordinal) ? !isDescribed : isDescribed;
+    }
+
+    private string FindField(string name) => _description.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name) is [_, var value] ? value.Text : "";
 }

@@ -43,11 +43,21 @@ public sealed class SentinelSubscriptionTests : IMailbox, IDisposable
     public async Task The_master_is_reported_with_its_epoch_and_asked_for_again_after_an_event()
     {
         await ExpectAsync(Greeting + Question);
-        await SendAsync("%2\r\n+name\r\n+m\r\n+config-epoch\r\n+7\r\n*2\r\n$8\r\n10.0.0.1\r\n$4\r\n6379\r\n>3\r\n+message\r\n+");
+        await SendAsync(Answer("10.0.0.1", "master", 7, named: "10.0.0.1") + ">3\r\n+message\r\n+");
         Assert.Equal(new MasterChanged("m", "10.0.0.1", 6379, 7), await _posted.Reader.ReadAsync(_deadline.Token));
 
         await SendAsync("+switch-master\r\n+m 10.0.0.1 6379 10.0.0.2 6379\r\n");
         await ExpectAsync(Question);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.2", "master")]
+    [InlineData("10.0.0.1", "master,failover_in_progress")]
+    public async Task The_former_master_is_not_reported_with_the_epoch_of_its_successor(string described, string flags)
+    {
+        await SendAsync(Answer(described, flags, 8, named: "10.0.0.1") + Answer(described, flags, 8, named: "10.0.0.2"));
+
+        Assert.Equal(new MasterChanged("m", "10.0.0.2", 6379, 8), await _posted.Reader.ReadAsync(_deadline.Token));
     }
 
     [Fact]
@@ -57,6 +67,9 @@ public sealed class SentinelSubscriptionTests : IMailbox, IDisposable
 
         Assert.Equal(new SentinelLost("the sentinel's reply is too long", WasConnected: true), await _posted.Reader.ReadAsync(_deadline.Token));
     }
+
+    private static string Answer(string described, string flags, int epoch, string named) =>
+        $"%5\r\n+name\r\n+m\r\n+ip\r\n+{described}\r\n+port\r\n+6379\r\n+flags\r\n+{flags}\r\n+config-epoch\r\n+{epoch}\r\n*2\r\n+{named}\r\n+6379\r\n";
 
     private ValueTask SendAsync(string text) => _sentinel.WriteAsync(Encoding.ASCII.GetBytes(text), _deadline.Token);
 
