@@ -29,7 +29,10 @@ internal static class ReplicaLag
         }
 
         world.Cli.Order(master, ["CONFIG", "SET", "repl-backlog-size", "16kb"]);
-        WriteBulk(world, master, attempt: 0);
+
+        // Only the tool may write to the target of a copy or restore.
+        if (world == world.Sites[0])
+            WriteBulk(world, master, attempt: 0);
         return true;
     }
 

@@ -63,13 +63,12 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
             CutOver();
     }
 
-    /// <summary>A copy asks for --replace if a side has lost its data, if a cutover was interrupted while it released the target, or if a fault has written keys there to fill a backlog.</summary>
+    /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient
             || (_isPromoting && failure.Failure == Failure.InUse)
             || (Says("work directory") && Faults.WereOnSince(startedAtMs))
-            || (Says("keys. Add --replace") && Target.World.Counts.ContainsKey("fall-behind"))
             || (Says("--replace") && (_wantsCutover || Source.Workload.MayHaveLostSince(0) || Target.World.Workload.MayHaveLostSince(0)));
 
         bool Says(string text) => failure.Message.Contains(text, StringComparison.Ordinal);
