@@ -49,6 +49,21 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
+    public void A_value_moves_that_is_larger_than_all_clients_of_the_target_may_be()
+    {
+        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        var (source, target) = (Node(1), Node(4));
+        AwaitReply("OK", source, "SET", "hello", new string('v', 4 << 20));
+        AwaitReply("OK", target, "CONFIG", "SET", "maxmemory-clients", "1mb");
+        World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 50_000 : 0;
+
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+
+        AwaitReply($"{4 << 20}", target, "STRLEN", "hello");
+        Assert.Equal("0", Info(target, "stats", "evicted_clients"));
+    }
+
+    [Fact]
     public void A_move_that_waits_for_a_silent_target_does_not_get_busier_with_every_write()
     {
         Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });

@@ -4,8 +4,8 @@ using AkkaKv.Commands.Sessions;
 namespace AkkaKv.Commands.Execution.Eviction;
 
 /// <summary>
-/// Keeps the memory of all clients together below <c>maxmemory-clients</c>: whoever takes most is disconnected first. Replicas and the master are no clients, and who has said
-/// CLIENT NO-EVICT counts and stays.
+/// Keeps the memory of all clients together below <c>maxmemory-clients</c>: whoever takes most is disconnected first. Replicas, the master and the source of a slot move are no
+/// clients, and who has said CLIENT NO-EVICT counts and stays.
 /// </summary>
 internal sealed class ClientEviction(CommandEngine engine)
 {
@@ -38,7 +38,7 @@ internal sealed class ClientEviction(CommandEngine engine)
         long bytes = 0;
         foreach (ClientSession session in engine.Sessions.InAnyOrder)
         {
-            if (session.Kind != SessionKind.Normal || session.IsClosing)
+            if (session.Kind != SessionKind.Normal || session.Import is not null || session.IsClosing)
             {
                 continue;
             }
