@@ -38,7 +38,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
         if (announcement.Roles.Contains(RoleNames.Data))
         {
             var node = new ShardNode(announcement.Host, announcement.Port);
-            masters.Settle(new HostPort(announcement.Host, announcement.Port), announcement.MasterName, slots.View.Map);
+            masters.Settle(new HostPort(announcement.Host, announcement.Port), announcement.MasterName, slots.View);
             _nodes[node] = address;
             Places.Hear(node, announcement.MasterName, now);
         }

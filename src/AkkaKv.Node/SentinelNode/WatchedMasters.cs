@@ -120,8 +120,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>A data node belongs to this shard, so it is neither a replica nor the master in any other.</summary>
     /// <param name="node">The node.</param>
     /// <param name="masterName">Its shard; empty: it has none.</param>
-    /// <param name="map">The slot map, if one is known. A shard without slots needs no other master: it is about to be forgotten.</param>
-    public void Settle(HostPort node, string masterName, SlotMap? map)
+    /// <param name="view">Has the slot map. A shard that neither has nor awaits slots needs no other master: it is about to be forgotten.</param>
+    public void Settle(HostPort node, string masterName, ClusterView view)
     {
         _shardNames[node] = masterName;
         foreach (var (name, entry) in _entries)
@@ -130,7 +130,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
                 entry.Monitor.Post(new ReplicaDismissed(node, IsElsewhere: true));
             if (entry.Summary.NodeAddress != node)
                 continue;
-            if (name != masterName && map?.RangesOf(name) is { Count: > 0 })
+            if (name != masterName && view.HasOrAwaitsSlots(name))
             {
                 _withoutMaster.Add(name);
                 entry.Monitor.Post(new MasterPlaceHeard(node, IsElsewhere: true));

@@ -1,4 +1,7 @@
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
+using AkkaKv.Simulation.Sessions;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -24,6 +27,24 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
 
         AwaitReply("OK", Router, "SET", "hello", "in the first shard");
         AwaitReply("OK", Router, "SET", "key", "in the second shard");
+    }
+
+    [Fact]
+    public void A_wiped_master_counts_as_down_although_its_shard_only_awaits_slots()
+    {
+        Start(new() { Layout = Layout.FoundShards });
+        Host[] first = [.. World.DataHosts];
+        Host[] second = [Node(4), Node(5), Node(6)];
+        MoveObstacles.Block(World, first, second, Topology.DataPort, Passage.Dropped);
+        new Upheavals(World).Grow();
+        AwaitLog(Sentinel, "from shard1 to shard2");
+        var master = MasterOf("shard2");
+
+        Kill([.. first, .. second]);
+        master.Wipe();
+        Restart(master);
+
+        AwaitLog(Sentinel, $"The master 'shard2' at {master.Plan.DataAddress} answers, but counts as down");
     }
 
     [Fact]
