@@ -8,6 +8,7 @@ using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Fencing;
+using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Placement;
 using AkkaKv.Node.SentinelNode;
@@ -64,6 +65,9 @@ internal sealed class ClusterActors : IClusterParts
     public void Start(LocalActors localActors, Action<IPEndPoint?> started, Action<Exception> failed)
     {
         _localActors = localActors;
+
+        // The first lease request leaves before the node's actor has told the keyspace its cluster.
+        localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
         StartActors(
             endPoint =>
             {

@@ -63,7 +63,7 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
                     writer.Write(m.Establishes);
                 }
 
-                TrailingField.Write(writer, m.Beacon);
+                TrailingField.Write(writer, m.Beacon, m.ClusterId);
                 break;
             case LeaseGrant m:
                 writer.Write(m.AskedAt);
@@ -98,8 +98,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
             ReturnedManifest => new LeaseReturned(masterName, runId, term),
             HandoverManifest => new HandoverRequest(masterName, runId, term),
             QuorumHandoverManifest => new HandoverRequest(masterName, runId, term) { LacksData = true },
-            RequestManifest => ReadRequest(reader, masterName, runId, term) with { Beacon = TrailingField.Read(reader) },
-            QuorumRequestManifest => ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean(), Beacon = TrailingField.Read(reader) },
+            RequestManifest => ReadEnd(reader, ReadRequest(reader, masterName, runId, term)),
+            QuorumRequestManifest => ReadEnd(reader, ReadRequest(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), Establishes = reader.ReadBoolean() }),
             GrantManifest => ReadGrant(reader, masterName, runId, term),
             ShardGrantManifest => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean(), SlotMap = reader.ReadInt64() },
             _ => ReadGrant(reader, masterName, runId, term) with { Epoch = reader.ReadInt64(), IsEstablished = reader.ReadBoolean() },
@@ -108,6 +108,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
 
     private static LeaseRequest ReadRequest(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), new HostPort(reader.ReadString(), reader.ReadInt32()), reader.ReadBoolean());
+
+    private static LeaseRequest ReadEnd(BinaryReader reader, LeaseRequest request) => request with { Beacon = TrailingField.Read(reader), ClusterId = TrailingField.Read(reader) };
 
     private static LeaseGrant ReadGrant(BinaryReader reader, string masterName, string runId, int term) =>
         new(masterName, runId, term, reader.ReadInt64(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt32());

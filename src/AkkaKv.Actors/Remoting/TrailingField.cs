@@ -10,6 +10,14 @@ internal static class TrailingField
             writer.Write(value);
     }
 
+    /// <summary>Writes two of them. The first can be left out only if the second is.</summary>
+    public static void Write(BinaryWriter writer, string first, string second)
+    {
+        if (first.Length > 0 || second.Length > 0)
+            writer.Write(first);
+        Write(writer, second);
+    }
+
     /// <summary>Returns an empty string at the end of the message.</summary>
     public static string Read(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length ? reader.ReadString() : "";
 }

@@ -22,6 +22,7 @@ internal sealed class Fence(IClock clock)
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
+    private string _clusterId = "";
 
     /// <summary>Raised when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
     public event Action? ReignChanged;
@@ -53,6 +54,13 @@ internal sealed class Fence(IClock clock)
     {
         get => Volatile.Read(ref _slotMapKnown);
         set => Volatile.Write(ref _slotMapKnown, value);
+    }
+
+    /// <summary>The cluster whose sentinels are asked for the lease.</summary>
+    public string ClusterId
+    {
+        get => Volatile.Read(ref _clusterId);
+        set => Volatile.Write(ref _clusterId, value);
     }
 
     /// <summary>The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>

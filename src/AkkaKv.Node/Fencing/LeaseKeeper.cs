@@ -100,7 +100,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
             return;
         lease.IsDirect = _isDirect;
         if (lease.Ask(Now) is { } request)
-            sentinels.TellAll(request with { Beacon = _beacon });
+            sentinels.TellAll(request with { Beacon = _beacon, ClusterId = fence.ClusterId });
         Publish(lease);
         ScheduleNext(lease);
     }

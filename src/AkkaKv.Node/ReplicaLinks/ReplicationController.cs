@@ -76,6 +76,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             if (value == _guard.ClusterId)
                 return;
             _guard.ClusterId = value;
+            _fence?.ClusterId = value;
             if (IsReplica)
                 _master.ChangeAccess(_access.Introduce);
         }

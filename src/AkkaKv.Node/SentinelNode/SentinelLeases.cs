@@ -1,5 +1,6 @@
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
@@ -11,6 +12,9 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
     /// <summary>A message has come from a master.</summary>
     public void OnMessage(LeaseMessage message, IMailbox master)
     {
+        if (message is LeaseRequest request && ClusterIds.Conflict(profile.ClusterId, request.ClusterId))
+            return;
+
         // Until the port is open, the sentinel has not started the monitors of the masters that it does watch.
         if (masters.Find(message.MasterName) is { } monitor)
             monitor.Post(new LeaseMessageForwarded(message, master));

@@ -28,6 +28,9 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
 
     /// <summary>The beacon of the master's process (see <see cref="ExitWitness"/>); empty: it has none.</summary>
     public string Beacon { get; init; } = "";
+
+    /// <summary>The id of the master's cluster; empty: it has none, or is of an earlier release. The sentinel may not have heard the announcement of the sender yet.</summary>
+    public string ClusterId { get; init; } = "";
 }
 
 /// <summary>A master is one no longer, and will not write by the leases of that term.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Moves;
+using AkkaKv.Simulation.Operators;
 using AkkaKv.Slots;
 using Xunit.Abstractions;
 
@@ -47,6 +48,21 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         World.Run(2_000);
 
         Assert.Equal("master", Info(node, "replication", "role"));
+    }
+
+    [Fact]
+    public void It_gets_no_lease_at_its_start_or_when_the_former_process_is_removed_from_the_membership()
+    {
+        Start(new() { NodesPerShard = 1, HasQuorum = false });
+        var node = Master;
+        var id = Info(node, "replication", "cluster_id");
+        Kill(node);
+        ForeignDirectory.ChangeId(node, id, new string('f', ClusterIds.Length));
+        World.Run(2_000);
+        Restart(node);
+        AwaitLog(Sentinel, "so they ignore each other");
+
+        Assert.False(World.RunUntil(() => Info(node, "replication", "write_lease") == "held", 20_000));
     }
 
     private static void Add(Host spare)

@@ -10,7 +10,7 @@ public sealed class ClusterTests
     public static TheoryData<ulong> FormerFailures =>
     [
         .. PinnedSeeds.WithoutTools, 3000054, 3000168, 3003003, 3030013, 3030245, 5000135, 6000242, 6000285, 8000352, 8000377, 9000615,
-        10000682, 10000691, 10000738, 10001299, 10001315,
+        10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15,
     ];
 
     [Theory]

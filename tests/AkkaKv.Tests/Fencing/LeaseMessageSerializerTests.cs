@@ -53,6 +53,18 @@ public sealed class LeaseMessageSerializerTests : IDisposable
         Assert.Equal(plain with { Beacon = "b" }, _serializer.FromBinary(bytes, _serializer.Manifest(plain)));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("b")]
+    public void A_cluster_id_follows_the_beacon_or_its_empty_place(string beacon)
+    {
+        var plain = new LeaseRequest("mymaster", "a", 3, 12, new HostPort("db-1.local", 6379), IsDirect: true) { Beacon = beacon };
+        var (earlier, bytes) = (_serializer.ToBinary(plain), _serializer.ToBinary(plain with { ClusterId = "c" }));
+
+        Assert.Equal(earlier, bytes[..earlier.Length]);
+        Assert.Equal(plain with { ClusterId = "c" }, _serializer.FromBinary(bytes, _serializer.Manifest(plain)));
+    }
+
     [Fact]
     public void A_manifest_outside_the_set_is_refused() =>
         Assert.Throws<ArgumentException>(() => _serializer.FromBinary([1, 2, 3], "AkkaKv.Sentinel.LeaseRequest"));
