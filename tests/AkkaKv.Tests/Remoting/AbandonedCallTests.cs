@@ -50,6 +50,29 @@ public sealed class AbandonedCallTests
     }
 
     [Fact]
+    public async Task A_second_call_to_a_node_closes_the_first()
+    {
+        using var node = new NodeSystem();
+        using var peer = new NodeSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
+        var transport = new NodeTransport(node.Sys, node.Sys.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        await transport.Listen();
+        try
+        {
+            var first = (NodeAssociation)await transport.Associate(peer.Address.WithProtocol("tcp"));
+            var second = (NodeAssociation)await transport.Associate(peer.Address.WithProtocol("tcp"));
+
+            first.ReadHandlerSource.SetResult(new ActorHandleEventListener(node.TestActor));
+            second.ReadHandlerSource.SetResult(new ActorHandleEventListener(node.TestActor));
+            await first.Ended.WaitAsync(Deadline);
+            Assert.False(second.Ended.IsCompleted);
+        }
+        finally
+        {
+            await transport.Shutdown();
+        }
+    }
+
+    [Fact]
     public async Task A_bare_acknowledgement_does_not_close_a_connection_that_is_no_longer_read()
     {
         using var node = new NodeSystem(settings: "akka.remote.system-message-ack-piggyback-timeout = 100ms");
