@@ -66,7 +66,7 @@ internal sealed class ClusterActors : IClusterParts
     {
         _localActors = localActors;
 
-        // The first lease request leaves before the node's actor has told the keyspace its cluster.
+        // Read here because the first lease request is sent before the node's actor has passed on the cluster id.
         localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
         StartActors(
             endPoint =>

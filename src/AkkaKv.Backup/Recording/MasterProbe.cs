@@ -121,7 +121,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
-    /// <summary>A checkpoint bears the time at which it was asked for. One that was read much later would put later writes and flushes before that time.</summary>
+    /// <summary>A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.</summary>
     private void RequireTimely(Round round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)

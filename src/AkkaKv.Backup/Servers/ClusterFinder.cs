@@ -69,7 +69,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         }
     }
 
-    /// <summary>The first layout says which cluster is meant. A master that its sentinels do not back may have lost its disk, or may have another cluster's directory.</summary>
+    /// <summary>The first layout fixes the cluster id, so it needs a master that serves. One without a lease may have lost its disk, or may have another cluster's directory.</summary>
     private static bool IsServed(ClusterLayout layout, List<NodeView> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 

@@ -56,7 +56,7 @@ internal sealed class Fence(IClock clock)
         set => Volatile.Write(ref _slotMapKnown, value);
     }
 
-    /// <summary>The cluster whose sentinels are asked for the lease.</summary>
+    /// <summary>This node's cluster id, which is sent with each lease request.</summary>
     public string ClusterId
     {
         get => Volatile.Read(ref _clusterId);

@@ -77,8 +77,8 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     }
 
     /// <summary>
-    /// A sentinel with a slow disk shows a new epoch at once, but names the new master only when that is on the disk. So an address counts if the description has it too,
-    /// or, during that sentinel's own failover, if it is the promoted replica's.
+    /// SENTINEL MASTER shows a new epoch at once, but GET-MASTER-ADDR-BY-NAME names the new master only after the sentinel has saved it. So the two addresses must agree,
+    /// except while that sentinel leads a failover: SENTINEL MASTER then still shows the old master, and only a different address is the new one.
     /// </summary>
     private bool BelongsToEpoch(string host, string port)
     {

@@ -29,7 +29,7 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// <summary>The beacon of the master's process (see <see cref="ExitWitness"/>); empty: it has none.</summary>
     public string Beacon { get; init; } = "";
 
-    /// <summary>The id of the master's cluster; empty: it has none, or is of an earlier release. The sentinel may not have heard the announcement of the sender yet.</summary>
+    /// <summary>Lets a sentinel refuse a master of another cluster before that master has announced itself. Empty if it has no id or runs an earlier release.</summary>
     public string ClusterId { get; init; } = "";
 }
 
