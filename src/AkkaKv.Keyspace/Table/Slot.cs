@@ -1,12 +1,18 @@
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>Where the table has an entry; valid until the table changes. <c>default</c> stands for nowhere.</summary>
+/// <remarks>It is one word, so that an <see cref="Keyspace.Entry"/> is passed in two registers. Addresses have 48 bits, as in a bucket.</remarks>
 internal readonly unsafe struct Slot(Bucket* bucket, int index)
 {
-    public readonly Bucket* Bucket = bucket;
-    public readonly int Index = index;
+    private const int IndexBits = 4;
 
-    public bool Exists => Bucket != null;
+    private readonly ulong _packed = ((ulong)bucket << IndexBits) | (uint)index;
 
-    public EntryBlock Entry => Bucket == null ? default : new EntryBlock(Bucket->AddressAt(Index));
+    public Bucket* Bucket => (Bucket*)(_packed >> IndexBits);
+
+    public int Index => (int)_packed & ((1 << IndexBits) - 1);
+
+    public bool Exists => _packed != 0;
+
+    public EntryBlock Entry => Exists ? new EntryBlock(Bucket->AddressAt(Index)) : default;
 }
