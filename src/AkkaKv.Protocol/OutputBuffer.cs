@@ -260,6 +260,18 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         return copy;
     }
 
+    /// <summary>The last segment if it has <paramref name="room"/> free bytes; else null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal OutputSegment? TailWith(int room) => _tail is { } tail && tail.Free >= room ? tail : null;
+
+    /// <summary>As <see cref="Advance(int)"/> without its checks, after <see cref="TailWith"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal void Advance(OutputSegment tail, int count)
+    {
+        tail.End += count;
+        Length += count;
+    }
+
     /// <summary>
     /// Leaves a gap of up to <see cref="GapSize"/> bytes at the current end, to be filled by <see cref="FillGap"/> with something only known after what follows.
     /// </summary>

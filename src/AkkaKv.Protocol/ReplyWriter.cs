@@ -101,6 +101,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     }
 
     /// <summary>A bulk string.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Bulk(ReadOnlySpan<byte> value)
     {
         if (Muted)
@@ -108,20 +109,13 @@ public sealed class ReplyWriter(OutputBuffer output)
             return;
         }
 
-        Span<byte> span = Output.GetSpan(ItemMax);
-        int header = WriteHeader(span, (byte)'$', value.Length);
-        if (span.Length >= header + value.Length + 2)
+        if (value.Length > ShortBulk.LengthMax || Output.TailWith(ShortBulk.Room) is not { } tail)
         {
-            value.CopyTo(span[header..]);
-            span[header + value.Length] = (byte)'\r';
-            span[header + value.Length + 1] = (byte)'\n';
-            Output.Advance(header + value.Length + 2);
+            AnyBulk(value);
             return;
         }
 
-        Output.Advance(header);
-        Output.Write(value);
-        Output.Write("\r\n"u8);
+        Output.Advance(tail, ShortBulk.Write(tail.Bytes.AsSpan(tail.End, ShortBulk.Room), value));
     }
 
     /// <summary>A bulk string that is sent from where it lies; the output disposes of it.</summary>
@@ -297,6 +291,25 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
 
         return length;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void AnyBulk(ReadOnlySpan<byte> value)
+    {
+        Span<byte> span = Output.GetSpan(ItemMax);
+        int header = WriteHeader(span, (byte)'$', value.Length);
+        if (span.Length >= header + value.Length + 2)
+        {
+            value.CopyTo(span[header..]);
+            span[header + value.Length] = (byte)'\r';
+            span[header + value.Length + 1] = (byte)'\n';
+            Output.Advance(header + value.Length + 2);
+            return;
+        }
+
+        Output.Advance(header);
+        Output.Write(value);
+        Output.Write("\r\n"u8);
     }
 
     private void RememberCode(ReadOnlySpan<byte> text)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Protocol;
 
@@ -7,6 +8,7 @@ namespace AkkaKv.Commands.Handlers;
 internal static class ElementReplies
 {
     /// <summary>The element's bytes as a bulk string.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Bulk(this ReplyWriter reply, Element element)
     {
         if (element.IsInteger)

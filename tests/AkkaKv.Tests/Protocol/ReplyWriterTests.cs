@@ -77,6 +77,25 @@ public sealed class ReplyWriterTests
     }
 
     [Fact]
+    public void Short_bulks_of_every_length_are_written_whole_at_every_distance_from_the_end_of_a_segment()
+    {
+        string text = string.Concat(Enumerable.Range(0, 120).Select(i => (char)(i + 100)));
+        for (int room = 0; room < 120; room++)
+        {
+            byte[] filler = new byte[(16 * 1024) - room];
+            for (int length = 0; length < text.Length; length++)
+            {
+                var output = new OutputBuffer();
+                output.Write(filler);
+                new ReplyWriter(output).Bulk(Encoding.Latin1.GetBytes(text[..length]));
+                output.Consume(filler.Length);
+                Assert.Equal($"${length}\r\n{text[..length]}\r\n", Encoding.Latin1.GetString(output.ToArray()));
+                output.Clear();
+            }
+        }
+    }
+
+    [Fact]
     public void A_muted_writer_writes_nothing_but_counts_errors()
     {
         var writer = new ReplyWriter(new OutputBuffer()) { Muted = true };

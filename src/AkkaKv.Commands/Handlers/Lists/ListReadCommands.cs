@@ -2,6 +2,7 @@ using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
@@ -42,10 +43,11 @@ internal static class ListReadCommands
             return;
         }
 
-        context.Reply.Array(stop - start + 1);
+        ReplyWriter reply = context.Reply;
+        reply.Array(stop - start + 1);
         foreach (Element element in list.Range(start, stop - start + 1))
         {
-            context.Reply.Bulk(element);
+            reply.Bulk(element);
         }
     }
 

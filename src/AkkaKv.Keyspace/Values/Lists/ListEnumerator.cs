@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
@@ -29,6 +30,7 @@ public unsafe ref struct ListEnumerator
     public readonly Element Current => ListpackEntry.Read(in *_current);
 
     /// <summary>Finds the next element; false at the end.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
         if (_left == 0)

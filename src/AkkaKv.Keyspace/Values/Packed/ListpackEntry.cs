@@ -83,6 +83,7 @@ internal static class ListpackEntry
     }
 
     /// <summary>The element that starts here.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Element Read(ref readonly byte entry)
     {
         int first = entry;
@@ -95,15 +96,7 @@ internal static class ListpackEntry
             return new Element((((first & 0x1F) << 8 | data) << 19) >> 19);
         if (first < LongText)
             return Text(ref Unsafe.Add(ref data, 1), (first & 0xF) << 8 | data);
-        return first switch
-        {
-            LongText => Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data)),
-            Integer16 => new Element(Unsafe.ReadUnaligned<short>(ref data)),
-            Integer24 => new Element((sbyte)Unsafe.Add(ref data, 2) << 16 | Unsafe.ReadUnaligned<ushort>(ref data)),
-            Integer32 => new Element(Unsafe.ReadUnaligned<int>(ref data)),
-            Integer64 => new Element(Unsafe.ReadUnaligned<long>(ref data)),
-            _ => throw new InvalidOperationException("This is no entry of a listpack."),
-        };
+        return first == LongText ? Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data)) : new Element(ReadWideInteger(first, ref data));
     }
 
     /// <summary>
@@ -161,6 +154,15 @@ internal static class ListpackEntry
         return true;
     }
 
+    private static long ReadWideInteger(int first, ref byte data) => first switch
+    {
+        Integer16 => Unsafe.ReadUnaligned<short>(ref data),
+        Integer24 => (sbyte)Unsafe.Add(ref data, 2) << 16 | Unsafe.ReadUnaligned<ushort>(ref data),
+        Integer32 => Unsafe.ReadUnaligned<int>(ref data),
+        Integer64 => Unsafe.ReadUnaligned<long>(ref data),
+        _ => throw new InvalidOperationException("This is no entry of a listpack."),
+    };
+
     private static int IntegerBodySize(long integer) => integer switch
     {
         >= 0 and <= 127 => 1,
@@ -213,10 +215,12 @@ internal static class ListpackEntry
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Element Text(ref byte data, int length) => new(MemoryMarshal.CreateReadOnlySpan(ref data, length));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int LongSizeAt(ref readonly byte entry)
     {
         Debug.Assert(entry is >= TwelveBitText and <= LongText, "This is no entry of a listpack.");
-        var bodySize = (int)BodySize(MemoryMarshal.CreateReadOnlySpan(in entry, 5));
+        ref var data = ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1);
+        var bodySize = entry < LongText ? 2 + ((entry & 0xF) << 8 | data) : 5 + Unsafe.ReadUnaligned<int>(ref data);
         return bodySize + BackLengthSize(bodySize);
     }
 
