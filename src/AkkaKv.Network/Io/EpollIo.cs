@@ -28,8 +28,8 @@ internal sealed unsafe class EpollIo : SocketIo
     /// <summary>Runs of bytes handed to one send.</summary>
     private const int RunsMax = 16;
 
-    /// <summary>Bytes handed to one send, which the kernel copies meanwhile.</summary>
-    private const int SentAtOnceMax = 256 * 1024;
+    /// <summary>Bytes handed to one send. The kernel copies them in about half a millisecond; in pieces of 256 KB a large value costs a third more.</summary>
+    private const int SentAtOnceMax = 2 * 1024 * 1024;
 
     /// <summary>
     /// Bytes that the loop's thread sends in a row before it looks after its other sockets. A reader on the same machine empties the socket as fast as it is filled, so
