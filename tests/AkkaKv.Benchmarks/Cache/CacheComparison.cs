@@ -20,7 +20,7 @@ internal static class CacheComparison
         {
             using var redis = ServerProcess.StartRedis("--maxmemory", $"{options.Megabytes}mb", "--maxmemory-policy", policy);
             using var node = ServerProcess.StartAkkaKv(
-                options.AkkaKvProgram, "akkakv.persistence.save=", $"akkakv.keyspace.max-memory={options.Megabytes}mb", $"akkakv.keyspace.eviction.policy={policy}");
+                options.AkkaKvProgram, "akkakv.persistence.save=", "akkakv.replication.backlog-size=1mb", $"akkakv.keyspace.max-memory={options.Megabytes}mb", $"akkakv.keyspace.eviction.policy={policy}");
             Task<Life>[] lives = [.. new[] { node, redis }.Select(server => Task.Factory.StartNew(() => Live(server, options), TaskCreationOptions.LongRunning))];
             var (ours, theirs) = (lives[0].GetAwaiter().GetResult(), lives[1].GetAwaiter().GetResult());
             Console.WriteLine(
