@@ -75,7 +75,8 @@ public sealed class Propagation
 
     private bool HasAudience => _stream.IsTaken(_replication.IsReplica);
 
-    private bool IsEnabled => HasAudience && !IsSuspended;
+    /// <summary>Whether a replica, a file or a slot move takes what the running command propagates.</summary>
+    internal bool IsEnabled => HasAudience && !IsSuspended;
 
     /// <summary>No command is propagated at present: a script asked for that.</summary>
     internal bool IsSuspended { get; set; }

@@ -83,7 +83,7 @@ internal static class StreamWriteCommands
             context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xtrim"u8, key);
         }
 
-        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence))
+        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence) && context.Engine.Propagation.IsEnabled)
         {
             Propagate(context, options, stream.View, id);
         }
