@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Execution.Eviction;
 using AkkaKv.Commands.Handlers.Hashes;
@@ -17,6 +18,8 @@ namespace AkkaKv.Commands;
 /// </summary>
 public sealed class CommandContext
 {
+    private Arguments _args;
+
     internal CommandContext(CommandEngine engine)
     {
         Engine = engine;
@@ -44,7 +47,7 @@ public sealed class CommandContext
     public CommandRow Row { get; internal set; }
 
     /// <summary>The request; <c>Args[0]</c> is the command name, in a subcommand <c>Args[1]</c> its name.</summary>
-    public Arguments Args { get; internal set; }
+    public Arguments Args { get => _args; internal set => _args = value; }
 
     /// <summary>Where the reply goes.</summary>
     public ReplyWriter Reply => Session.Reply;
@@ -83,6 +86,23 @@ public sealed class CommandContext
 
     /// <summary>Whether the command may make its connection wait: not inside a transaction or script, and never the link from a master.</summary>
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
+
+    /// <summary>Sets the connection, the request and the database. Most stay the same from command to command, and a comparison is cheaper than the collector's write barrier.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal void Begin(ClientSession session, in Arguments request, Database database)
+    {
+        if (Session != session)
+        {
+            Session = session;
+        }
+
+        if (Database != database)
+        {
+            Database = database;
+        }
+
+        _args.Assign(request);
+    }
 
     /// <summary>
     /// The entry at <paramref name="key"/> for a command that only reads: counts a keyspace hit or miss and updates the access clock. An expired key counts as missing;

@@ -19,13 +19,13 @@ internal readonly record struct ArgumentRange(int Offset, int Length)
 /// One request: the command name (index 0) and its arguments, as spans over the receive buffer. Nothing is copied, so it is valid
 /// until the buffer that the batch was parsed from moves or is overwritten; <see cref="OwnedArguments"/> outlives it.
 /// </summary>
-public readonly struct Arguments
+public struct Arguments
 {
-    private readonly byte[] _buffer;
-    private readonly ArgumentRange[] _ranges;
-    private readonly int _first;
-    private readonly int _start;
-    private readonly int _rawLength;
+    private byte[] _buffer;
+    private ArgumentRange[] _ranges;
+    private int _first;
+    private int _start;
+    private int _rawLength;
 
     internal Arguments(byte[] buffer, ArgumentRange[] ranges, int first, int count, int start, int rawLength)
     {
@@ -38,10 +38,10 @@ public readonly struct Arguments
     }
 
     /// <summary>How many there are, the command name included; never 0 for a parsed request.</summary>
-    public int Count { get; }
+    public int Count { get; private set; }
 
     /// <summary>The argument at <paramref name="index"/>; 0 is the command name.</summary>
-    public ReadOnlySpan<byte> this[int index]
+    public readonly ReadOnlySpan<byte> this[int index]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
@@ -61,13 +61,13 @@ public readonly struct Arguments
     /// The bytes of the request exactly as they were received when it came as a RESP array, so that it can be forwarded or propagated
     /// without encoding it again; empty when it came as an inline command, or not in one piece.
     /// </summary>
-    public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start, _rawLength);
+    public readonly ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start, _rawLength);
 
     /// <summary>The length of <see cref="Raw"/>.</summary>
-    public int RawLength => _rawLength;
+    public readonly int RawLength => _rawLength;
 
     /// <summary>The sum of the lengths of all arguments in bytes.</summary>
-    public long TotalLength
+    public readonly long TotalLength
     {
         get
         {
@@ -82,7 +82,19 @@ public readonly struct Arguments
     }
 
     /// <summary>The request that begins at argument <paramref name="index"/>.</summary>
-    public Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
+    public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    private unsafe ReadOnlySpan<byte> ReceivedElsewhere(int length) => new((void*)_ranges[_first + Count].Address, length);
+    /// <summary>An assignment for a field of an object. The requests of a batch share their arrays, so it mostly needs no write barrier of the garbage collector.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Assign(in Arguments other)
+    {
+        if (_buffer != other._buffer || _ranges != other._ranges)
+        {
+            (_buffer, _ranges) = (other._buffer, other._ranges);
+        }
+
+        (_first, Count, _start, _rawLength) = (other._first, other.Count, other._start, other._rawLength);
+    }
+
+    private readonly unsafe ReadOnlySpan<byte> ReceivedElsewhere(int length) => new((void*)_ranges[_first + Count].Address, length);
 }

@@ -38,7 +38,8 @@ public static class RepeatableWrites
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>What a write of this rule does.</summary>
-    public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) => Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
+    public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) =>
+        rule != RepeatRule.Never && Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
 
     private static bool Allows(RepeatRule rule, in Arguments request) => rule switch
     {

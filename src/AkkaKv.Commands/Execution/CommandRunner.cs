@@ -64,19 +64,17 @@ internal sealed class CommandRunner
     /// <summary>Runs a client's request.</summary>
     public ExecutionResult Execute(ClientSession session, CommandRow row, in Arguments request, long nowMs)
     {
-        _context.Session = session;
-        _context.Args = request;
+        _context.Begin(session, request, _engine.Store[session.DatabaseIndex]);
         _context.NowMs = nowMs;
-        _context.Database = _engine.Store[session.DatabaseIndex];
         HasBlocked = false;
         _engine.Tracking.Current = session;
         if (row == _execRow || session is { Router: not null, IsSubscribed: true })
         {
-            CallWithMessagesBehind(session, row);
+            CallWithMessagesBehind(session, row, request);
         }
         else
         {
-            Call(row);
+            Call(session, row, request);
         }
 
         _engine.MoveMarks.Executed(session, row);
@@ -89,12 +87,12 @@ internal sealed class CommandRunner
     }
 
     /// <summary>A message inside an array would count as an element. A router would then give later requests the wrong replies.</summary>
-    private void CallWithMessagesBehind(ClientSession session, CommandRow row)
+    private void CallWithMessagesBehind(ClientSession session, CommandRow row, in Arguments request)
     {
         _engine.PubSub.BeginReply(session);
         try
         {
-            Call(row);
+            Call(session, row, request);
         }
         finally
         {
@@ -114,7 +112,7 @@ internal sealed class CommandRunner
                 _context.Args = queued.Arguments.View;
                 if (IsStillAllowed(queued))
                 {
-                    Call(queued.Row);
+                    Call(_context.Session, queued.Row, queued.Arguments.View);
                 }
             }
         }
@@ -260,17 +258,13 @@ internal sealed class CommandRunner
             (context.Session, context.Row, context.Args, context.Database, context.Changes, _errorsSeen, context.IsInTransaction, HasBlocked);
         try
         {
-            context.Session = session;
-            context.Args = request;
-            context.Database = _engine.Store[session.DatabaseIndex];
-            Call(row);
+            context.Begin(session, request, _engine.Store[session.DatabaseIndex]);
+            Call(session, row, request);
         }
         finally
         {
-            context.Session = outer.Session;
+            context.Begin(outer.Session, outer.Args, outer.Database);
             context.Row = outer.Row;
-            context.Args = outer.Args;
-            context.Database = outer.Database;
             context.Changes = outer.Changes;
             context.IsInTransaction = outer.IsInTransaction;
             _errorsSeen = outer.Errors;
@@ -278,13 +272,11 @@ internal sealed class CommandRunner
         }
     }
 
-    private void Call(CommandRow row)
+    private void Call(ClientSession session, CommandRow row, in Arguments request)
     {
         CommandContext context = _context;
-        ClientSession session = context.Session;
         ReplyWriter reply = session.Reply;
         Database database = context.Database;
-        Arguments request = context.Args;
         long changesBefore = context.Changes;
         long replied = reply.Output.Length;
         _errorsSeen = reply.ErrorCount;

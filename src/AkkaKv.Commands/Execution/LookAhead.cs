@@ -24,7 +24,24 @@ internal sealed class LookAhead(CommandEngine engine)
             return end;
         }
 
-        return first + AtSeveral(database, commands, batch, first, end - first);
+        CommandRow? row = commands.Find(batch[first][0]);
+        if (row is { Touches: not TouchedElements.Unknown } && AreSame(batch[first], batch[first + 1]))
+        {
+            return first + AtSeveral(database, commands, batch, first, end - first);
+        }
+
+        if (KeyPrefetch.IsWorthwhile(database))
+        {
+            int position = KeyPosition(row);
+            for (int i = first; i < end; i++)
+            {
+                AddKey(database, batch[i], position);
+            }
+
+            _keys.Load(database);
+        }
+
+        return end;
     }
 
     /// <summary>Looks ahead at up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many of them it has covered.</summary>
@@ -46,14 +63,10 @@ internal sealed class LookAhead(CommandEngine engine)
             return requests.Length;
         }
 
-        // Most commands have their first key here, and scripts behind their name and the number of keys; where it is something else, a line is loaded in vain.
-        int position = row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
+        int position = KeyPosition(row);
         foreach (ref readonly Arguments request in requests)
         {
-            if (request.Count > position)
-            {
-                _keys.TryAdd(database, request[position]);
-            }
+            AddKey(database, request, position);
         }
 
         _keys.Load(database);
@@ -81,12 +94,27 @@ internal sealed class LookAhead(CommandEngine engine)
         return next;
     }
 
+    /// <summary>Most commands have their first key at 1, and scripts behind their name and the number of keys. Where it is something else, a line is loaded in vain.</summary>
+    private static int KeyPosition(CommandRow? row) => row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
+
+    private static bool AreSame(in Arguments first, in Arguments other) =>
+        first.Count > 1 && other.Count > 1 && other[1].SequenceEqual(first[1]) && other[0].SequenceEqual(first[0]);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddKey(Database database, in Arguments request, int position)
+    {
+        if (request.Count > position)
+        {
+            _keys.TryAdd(database, request[position]);
+        }
+    }
+
     /// <summary>How many requests in a row have the command and the first argument of the first.</summary>
     private static int CountSame(ReadOnlySpan<Arguments> requests)
     {
         ref readonly Arguments first = ref requests[0];
         int count = 0;
-        while (count < requests.Length && requests[count] is { Count: > 1 } other && other[1].SequenceEqual(first[1]) && other[0].SequenceEqual(first[0]))
+        while (count < requests.Length && AreSame(first, requests[count]))
         {
             count++;
         }

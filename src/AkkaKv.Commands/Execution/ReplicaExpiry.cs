@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
@@ -33,13 +34,17 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
     }
 
     /// <summary>A command has ended: remembers those of the keys that it changed that have an expiry.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void EndCommand()
     {
-        if (_changed.Count == 0)
+        if (_changed.Count > 0)
         {
-            return;
+            RememberChanged();
         }
+    }
 
+    private void RememberChanged()
+    {
         foreach ((Database database, byte[] key) in _changed)
         {
             Remember(database, key);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Statistics;
@@ -16,6 +17,7 @@ internal readonly record struct CallCost(long Nanoseconds, long RequestBytes, lo
     /// <summary>The size of a request as a RESP array, also if it came inline or in pieces.</summary>
     public static long SizeOf(in Arguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private static long EncodedSize(in Arguments request)
     {
         long bytes = HeaderBytes + Digits(request.Count);

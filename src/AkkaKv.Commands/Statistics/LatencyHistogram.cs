@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Commands.Statistics;
 
@@ -23,6 +24,7 @@ public sealed class LatencyHistogram
     public long Count { get; private set; }
 
     /// <summary>Adds a time.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Record(long nanoseconds)
     {
         _counts[ClassOf(Math.Clamp(nanoseconds, 0, LongestNanoseconds))]++;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
@@ -156,14 +157,18 @@ public sealed class TrackingTable
     }
 
     /// <summary>The reply of <see cref="Current"/> is written: it gets the messages that had to wait for that.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void EndReply()
     {
-        if (Current is null)
-        {
-            return;
-        }
-
         Current = null;
+        if (_ownKeys.Count > 0)
+        {
+            SendOwnKeys();
+        }
+    }
+
+    private void SendOwnKeys()
+    {
         foreach ((ClientSession reader, byte[]? key) in _ownKeys)
         {
             TrackingMessages.Send(_sessions, reader, key is null ? null : [key]);
