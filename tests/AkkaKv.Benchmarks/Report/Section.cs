@@ -14,8 +14,8 @@ internal sealed record Section(string Name, string Mode, string Full, string Smo
     /// <summary>In the order in which they run: those with goals come first, so an interrupted report has them.</summary>
     public static readonly Section[] All =
     [
-        new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--round-ms 50", MinutesMax: 12),
-        new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 7 --round-ms 60", MinutesMax: 6),
+        new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),
+        new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 13 --round-ms 30", MinutesMax: 6),
         new("memory", "memory --akkakv PATH", "--kinds strings,expiring,hashes,zset", "--kinds strings,expiring,hashes,zset --count 50000"),
         new("rest", "rest --akkakv PATH", ""),
         new("quorum", "quorum --akkakv PATH", "--rounds 1 --seconds 1"),
