@@ -8,17 +8,13 @@ namespace AkkaKv.Protocol;
 /// </summary>
 internal static class EmptiedArrays
 {
-    /// <summary>MADV_DONTNEED: the pages are zero when they are touched next.</summary>
-    private const int DontNeed = 4;
-
     private static readonly Lock Gate = new();
     private static readonly Dictionary<int, Stack<WeakGCHandle<byte[]>>> ByLength = [];
 
     /// <summary>Empties an array on this thread, which may take milliseconds.</summary>
     public static void Add(byte[] array)
     {
-        if (OperatingSystem.IsLinux())
-            ReleasePages(array);
+        ReleasePages(array);
         lock (Gate)
         {
             if (!ByLength.TryGetValue(array.Length, out var arrays))
@@ -46,25 +42,14 @@ internal static class EmptiedArrays
 
     private static void ReleasePages(byte[] array)
     {
-        // The array's header lies before its first byte, and the next object behind its last, so only the whole pages between them are given back.
         var handle = GCHandle.Alloc(array, GCHandleType.Pinned);
         try
         {
-            long page = Environment.SystemPageSize;
-            long start = handle.AddrOfPinnedObject();
-            long firstPage = (start + page - 1) / page * page;
-            long length = ((start + array.Length) / page * page) - firstPage;
-
-            // Where it is refused, as for locked memory, the collector does it in time.
-            if (length > 0)
-                _ = Advise((nint)firstPage, (nuint)length, DontNeed);
+            Pages.Release(handle.AddrOfPinnedObject(), array.Length);
         }
         finally
         {
             handle.Free();
         }
     }
-
-    [DllImport("libc", EntryPoint = "madvise")]
-    private static extern int Advise(nint address, nuint length, int advice);
 }

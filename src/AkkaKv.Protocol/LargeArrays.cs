@@ -3,7 +3,7 @@ using System.Numerics;
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// Large arrays for requests, replies and the replication stream. The first touch of fresh memory is what costs most about a large value, in a virtual machine ten times as much as copying it; so arrays are kept
+/// Large arrays for requests and replies. The first touch of fresh memory is what costs most about a large value, in a virtual machine ten times as much as copying it; so arrays are kept
 /// for the next one. What nobody has needed for a second goes back to the operating system at once: the garbage collector would do it when it runs next, which is seldom, because data lie outside of
 /// its heap.
 /// </summary>

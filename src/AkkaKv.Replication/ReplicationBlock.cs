@@ -8,13 +8,12 @@ namespace AkkaKv.Replication;
 /// </summary>
 internal sealed class ReplicationBlock
 {
+    private readonly NativeBlock _memory = NativeBlock.Take();
     private int _length;
     private ReplicationBlock? _next;
 
-    public ReplicationBlock(int size) => Bytes = LargeArrays.Take(size);
-
-    /// <summary>Pinned, so that a send needs not pin it each time.</summary>
-    public byte[] Bytes { get; }
+    /// <summary>All of the block, written or not.</summary>
+    public Memory<byte> Bytes => _memory.Memory;
 
     /// <summary>The replication offset of the last byte before this block.</summary>
     public long Start { get; set; }
@@ -36,10 +35,17 @@ internal sealed class ReplicationBlock
     /// <summary>The replication offset of the last byte in this block.</summary>
     public long End => Start + Length;
 
+    /// <summary>Adds bytes, which must fit, and shows them to readers.</summary>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(_memory.GetSpan()[_length..]);
+        Length = _length + bytes.Length;
+    }
+
     /// <summary>Gives the memory back. The link is cut, so that a forgotten reference to this block does not keep all later ones alive.</summary>
     public void Release()
     {
         Next = null;
-        LargeArrays.Release(Bytes);
+        _memory.Release();
     }
 }

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Replication;
 
 /// <summary>
@@ -12,7 +14,7 @@ namespace AkkaKv.Replication;
 public sealed class ReplicationBuffer
 {
     /// <summary>Bytes per block: small enough that trimming is exact to a few percent of a backlog, large enough that a send is one piece.</summary>
-    public const int BlockSize = 64 * 1024;
+    public const int BlockSize = NativeBlock.Size;
 
     /// <summary>Redis's default for repl-backlog-size.</summary>
     public const long DefaultSizeMax = 1024 * 1024;
@@ -80,6 +82,20 @@ public sealed class ReplicationBuffer
         EndOffset = endOffset;
     }
 
+    /// <summary>Stops the stream and gives all its memory back, without waiting for a garbage collection. No cursor may be read afterwards.</summary>
+    public void Close()
+    {
+        Stop(EndOffset);
+        ReleaseLeft();
+        while (_free is { } block)
+        {
+            _free = block.Next;
+            block.Release();
+        }
+
+        _freeCount = 0;
+    }
+
     /// <summary>Adds bytes to the stream; they are visible to readers when the call returns. Without history they are not counted either.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -90,9 +106,8 @@ public sealed class ReplicationBuffer
             if (_tail.Length == BlockSize)
                 AddBlock();
             var taken = Math.Min(bytes.Length, BlockSize - _tail.Length);
-            bytes[..taken].CopyTo(_tail.Bytes.AsSpan(_tail.Length));
             EndOffset += taken;
-            _tail.Length += taken;
+            _tail.Append(bytes[..taken]);
             bytes = bytes[taken..];
         }
     }
@@ -214,7 +229,7 @@ public sealed class ReplicationBuffer
         var block = _free;
         if (block is null)
         {
-            block = new ReplicationBlock(BlockSize);
+            block = new ReplicationBlock();
         }
         else
         {

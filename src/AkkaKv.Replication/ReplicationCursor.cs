@@ -49,11 +49,11 @@ public sealed class ReplicationCursor
     public ReadOnlyMemory<byte> Peek()
     {
         MoveToUnread();
-        return _block.Bytes.AsMemory(_inBlock, _block.Length - _inBlock);
+        return _block.Bytes.Slice(_inBlock, _block.Length - _inBlock);
     }
 
     /// <summary>Adds the next bytes to a list for a scatter send, up to about <paramref name="bytesMax"/>; returns how many bytes it added.</summary>
-    public int Peek(IList<ArraySegment<byte>> segments, int bytesMax)
+    public int Peek(IList<ReadOnlyMemory<byte>> segments, int bytesMax)
     {
         MoveToUnread();
         var total = 0;
@@ -63,7 +63,7 @@ public sealed class ReplicationCursor
             next = After(block);
             var length = Math.Min(block.Length - from, bytesMax - total);
             if (length > 0)
-                segments.Add(new ArraySegment<byte>(block.Bytes, from, length));
+                segments.Add(block.Bytes.Slice(from, length));
             total += length;
             from = 0;
         }

@@ -26,7 +26,7 @@ internal sealed class ReplicaFeeder
     private readonly IMailbox _keyspace;
     private readonly ILinkActor _actor;
     private readonly OutputBuffer _output = new();
-    private readonly List<ArraySegment<byte>> _segments = [];
+    private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
     private StreamScreen? _screen;
     private int _awaitsDrain;
@@ -329,7 +329,7 @@ internal sealed class ReplicaFeeder
         if (cursor.Peek(_segments, PieceMax) == 0)
             return false;
         foreach (var segment in _segments)
-            _output.Write(segment.AsSpan(0, _screen?.Pass(segment) ?? segment.Count));
+            _output.Write(segment.Span[..(_screen?.Pass(segment.Span) ?? segment.Length)]);
         cursor.Advance((int)_output.Length);
         if (!_output.IsEmpty)
             _feed.Send(_output);

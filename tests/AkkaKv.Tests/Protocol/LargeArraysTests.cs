@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Protocol;
 
@@ -37,21 +36,6 @@ public sealed class LargeArraysTests
 
         Assert.True(SpinWait.SpinUntil(() => LargeArrays.Take(array.Length) == array, TimeSpan.FromSeconds(10)));
         Assert.NotSame(array, LargeArrays.Take(array.Length));
-    }
-
-    [Fact]
-    public void The_stream_for_a_reader_that_falls_behind_again_and_again_reuses_its_blocks()
-    {
-        var buffer = new ReplicationBuffer { SizeMax = 1 };
-        buffer.Start(0);
-        var (cursor, burst) = (buffer.OpenCursor(0, 0), new byte[2 * Length]);
-
-        AssertReuses(() =>
-        {
-            buffer.Append(burst);
-            cursor.Advance(burst.Length);
-            buffer.Trim();
-        });
     }
 
     [Fact]

@@ -45,9 +45,9 @@ public sealed class ReplicationBufferTests
         buffer.Append(bytes);
         var cursor = buffer.OpenCursor(3, 0);
         Assert.Equal(bytes.Length - 3, cursor.CountUnread());
-        List<ArraySegment<byte>> segments = [];
+        List<ReadOnlyMemory<byte>> segments = [];
         Assert.Equal(Block + 100, cursor.Peek(segments, Block + 100));
-        Assert.Equal(bytes[3..(3 + Block + 100)], segments.SelectMany(segment => segment));
+        Assert.Equal(bytes[3..(3 + Block + 100)], segments.SelectMany(segment => segment.ToArray()));
         cursor.Advance(Block + 100);
         Assert.Equal(bytes[(3 + Block + 100)..], Drain(cursor));
         segments.Clear();

@@ -14,6 +14,7 @@ namespace AkkaKv.Node.Saving.Aof;
 internal sealed class AofOutput
 {
     private readonly IClock _clock;
+    private readonly ReplicationBuffer _stream;
     private readonly ReplicationCursor _next;
     private readonly ReplicationCursor _unsynced;
     private readonly AofBlockWriter _blocks;
@@ -30,6 +31,7 @@ internal sealed class AofOutput
     /// <param name="clock">Measures writes and fsyncs.</param>
     public AofOutput(ReplicationBuffer stream, IAofFile file, IClock clock)
     {
+        _stream = stream;
         _next = stream.OpenCursor(stream.EndOffset, lagMax: 0);
         _unsynced = stream.OpenCursor(stream.EndOffset, lagMax: 0);
         _blocks = new AofBlockWriter(stream.OpenCursor(stream.EndOffset, lagMax: 0));
@@ -118,6 +120,13 @@ internal sealed class AofOutput
         _file.Dispose();
         Volatile.Write(ref _file, next);
         _fsyncedLength = next.Length;
+    }
+
+    /// <summary>Closes the file and frees the stream, to which nothing is appended any more.</summary>
+    public void Close()
+    {
+        _stream.Close();
+        _file.Dispose();
     }
 
     /// <summary>The system reports a failed fsync only once and may have dropped the pages, so the bytes that are still in memory are written again.</summary>

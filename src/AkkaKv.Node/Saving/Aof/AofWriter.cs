@@ -267,7 +267,7 @@ internal sealed class AofWriter
         if (order.Perform(_output.File) is not { } next)
         {
             _background.End();
-            _output.File.Dispose();
+            _output.Close();
             return NextStep.Never;
         }
 

@@ -1,0 +1,114 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// A pooled block of native memory for the replication stream. A backlog of pinned arrays would cause two full garbage collections while it fills, and a lagging replica more.
+/// </summary>
+/// <remarks>
+/// Released blocks are kept for reuse, because the first touch of fresh memory is slow. Those that stay unused for a second go back to the operating system. A block that is never released is
+/// freed by the garbage collector, so a reader must keep the block reachable while it uses a span of it.
+/// </remarks>
+public sealed unsafe class NativeBlock : MemoryManager<byte>
+{
+    /// <summary>The size of a block, in bytes.</summary>
+    public const int Size = 64 * 1024;
+
+    /// <summary>32 MB.</summary>
+    private const int KeptMax = 512;
+
+    private static readonly Lock Gate = new();
+    private static readonly Stack<NativeBlock> Kept = new();
+    private static readonly Timer Tidying = new(static _ => Tidy());
+    private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
+
+    /// <summary>The fewest blocks that were kept since the last tidying.</summary>
+    private static int _keptLeast;
+
+    private byte* _start = (byte*)NativeMemory.Alloc(Size);
+
+    private NativeBlock()
+    {
+    }
+
+    /// <summary>Frees the blocks of a buffer that was dropped as a whole, as when a node stops in a process that goes on.</summary>
+    [SuppressMessage("Reliability", "CA2015", Justification = "Readers keep the block reachable.")]
+    ~NativeBlock() => Dispose(disposing: false);
+
+    /// <inheritdoc/>
+    public override Memory<byte> Memory => CreateMemory(Size);
+
+    /// <summary>A block with any content.</summary>
+    public static NativeBlock Take()
+    {
+        lock (Gate)
+        {
+            if (Kept.TryPop(out NativeBlock? block))
+            {
+                _keptLeast = Math.Min(_keptLeast, Kept.Count);
+                return block;
+            }
+        }
+
+        return new NativeBlock();
+    }
+
+    /// <summary>Gives the block back. Nobody reads or writes it any more.</summary>
+    public void Release()
+    {
+        lock (Gate)
+        {
+            if (Kept.Count < KeptMax)
+            {
+                if (Kept.Count == 0)
+                    Tidying.Change(KeptFor, KeptFor);
+                Kept.Push(this);
+                return;
+            }
+        }
+
+        ThreadPool.UnsafeQueueUserWorkItem(static block => block.Dispose(), (IDisposable)this, preferLocal: false);
+    }
+
+    /// <summary>The block's bytes; none after it was freed.</summary>
+    public override Span<byte> GetSpan() => _start is null ? default : new(_start, Size);
+
+    /// <inheritdoc/>
+    public override MemoryHandle Pin(int elementIndex = 0) => new(_start + elementIndex, pinnable: this);
+
+    /// <inheritdoc/>
+    public override void Unpin()
+    {
+        // The memory never moves.
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        byte* start = _start;
+        if (start is null)
+            return;
+        _start = null;
+
+        // malloc keeps freed memory resident unless it lies at the end of its heap.
+        Pages.Release((nint)start, Size);
+        NativeMemory.Free(start);
+    }
+
+    private static void Tidy()
+    {
+        var surplus = new List<IDisposable>();
+        lock (Gate)
+        {
+            while (surplus.Count < _keptLeast)
+                surplus.Add(Kept.Pop());
+            _keptLeast = Kept.Count;
+            if (Kept.Count == 0)
+                Tidying.Change(Timeout.Infinite, Timeout.Infinite);
+        }
+
+        surplus.ForEach(block => block.Dispose());
+    }
+}

@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Tests.Protocol;
+
+/// <remarks>The pool belongs to the process, so a test that ran beside these could take a released block.</remarks>
+[Collection(AllocationCollection.Name)]
+public sealed class NativeBlockTests : IDisposable
+{
+    private const int BlockCount = 32;
+
+    /// <summary>Emptied first, because a full pool keeps no released block.</summary>
+    private readonly NativeBlock[] _pool = [.. Enumerable.Range(0, 512).Select(_ => NativeBlock.Take())];
+    private readonly byte[] _burst = new byte[BlockCount * NativeBlock.Size];
+    private readonly ReplicationBuffer _buffer = new() { SizeMax = 1 };
+
+    public NativeBlockTests() => _buffer.Start(0);
+
+    public void Dispose() => Array.ForEach<IDisposable>(_pool, block => block.Dispose());
+
+    [Fact]
+    public void A_backlog_fills_outside_the_managed_heap()
+    {
+        _buffer.SizeMax = _burst.Length;
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        _buffer.Append(_burst);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, NativeBlock.Size);
+    }
+
+    [Fact]
+    public void The_stream_for_a_reader_that_falls_behind_again_and_again_reuses_its_blocks()
+    {
+        var (cursor, seen) = (_buffer.OpenCursor(0, 0), new HashSet<NativeBlock>());
+        for (int round = 0; round < 5; round++)
+        {
+            _buffer.Append(_burst);
+            seen.UnionWith(UnreadBlocks(cursor));
+            cursor.Advance(_burst.Length);
+            _buffer.Trim();
+        }
+
+        Assert.InRange(seen.Count, BlockCount, 2 * BlockCount);
+    }
+
+    [Fact]
+    public void A_closed_stream_gives_all_its_blocks_back()
+    {
+        var cursor = _buffer.OpenCursor(0, 0);
+        _buffer.Append(_burst);
+        var used = UnreadBlocks(cursor);
+
+        _buffer.Close();
+
+        Assert.Equal(0, _buffer.MemoryUsage);
+        Assert.True(used.SetEquals(Enumerable.Range(0, BlockCount).Select(_ => NativeBlock.Take())));
+    }
+
+    [Fact]
+    public void A_block_that_nobody_takes_again_is_freed()
+    {
+        var block = NativeBlock.Take();
+        block.Release();
+
+        Assert.True(SpinWait.SpinUntil(() => block.GetSpan().IsEmpty, TimeSpan.FromSeconds(20)));
+    }
+
+    private static HashSet<NativeBlock> UnreadBlocks(ReplicationCursor cursor)
+    {
+        List<ReadOnlyMemory<byte>> pieces = [];
+        cursor.Peek(pieces, int.MaxValue);
+        return [.. pieces.Select(piece => MemoryMarshal.TryGetMemoryManager(piece, out NativeBlock? block) ? block : throw new InvalidOperationException("It is an array."))];
+    }
+}
