@@ -117,7 +117,17 @@ public sealed class ReplicaRoster
     public ReplicaView? FindSynced(long offset) =>
         _members.Find(member => member.Counts && member.Offset >= offset)?.View(0);
 
-    private Member? Find(long number) => _members.Find(member => member.Number == number);
+    /// <summary>Called for each acknowledgement, so it allocates no closure.</summary>
+    private Member? Find(long number)
+    {
+        foreach (var member in _members)
+        {
+            if (member.Number == number)
+                return member;
+        }
+
+        return null;
+    }
 
     private sealed class Member(long number, string address, int port, long now)
     {

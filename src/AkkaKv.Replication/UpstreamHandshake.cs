@@ -14,6 +14,9 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     private const string ValkeyVersion = "9.0.0";
 
     private readonly Queue<string> _awaited = new();
+
+    /// <summary>Reused, because with a quorum each piece of the stream is acknowledged.</summary>
+    private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 
     public static ReadOnlyMemory<byte> Ping { get; } = StreamCommands.Ping.ToArray();
@@ -68,20 +71,20 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     }
 
     /// <summary>Everything up to <paramref name="offset"/> is applied, and everything up to <paramref name="fsyncedOffset"/> is on the disk; null: there is no append-only file.</summary>
-    public static ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
+    public ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
     {
-        var output = new ArrayBufferWriter<byte>(128);
-        RequestWriter.WriteHeader(output, fsyncedOffset is null ? 3 : 5);
-        RequestWriter.WriteArgument(output, "REPLCONF"u8);
-        RequestWriter.WriteArgument(output, "ACK"u8);
-        RequestWriter.WriteArgument(output, offset);
+        _ack.ResetWrittenCount();
+        RequestWriter.WriteHeader(_ack, fsyncedOffset is null ? 3 : 5);
+        RequestWriter.WriteArgument(_ack, "REPLCONF"u8);
+        RequestWriter.WriteArgument(_ack, "ACK"u8);
+        RequestWriter.WriteArgument(_ack, offset);
         if (fsyncedOffset is { } fsynced)
         {
-            RequestWriter.WriteArgument(output, "FACK"u8);
-            RequestWriter.WriteArgument(output, fsynced);
+            RequestWriter.WriteArgument(_ack, "FACK"u8);
+            RequestWriter.WriteArgument(_ack, fsynced);
         }
 
-        return output.WrittenMemory;
+        return _ack.WrittenSpan.ToArray();
     }
 
     /// <summary>Why the answer to PING forbids going on, or null. A demand for a password is no obstacle yet, it is about to come.</summary>

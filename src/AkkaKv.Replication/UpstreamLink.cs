@@ -99,11 +99,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 var isNews = applied.Offset > _appliedOffset;
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
-                    Send(now, UpstreamHandshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+                    Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
                 break;
             case UpstreamInput.AckRequested requested when State == UpstreamState.Streaming:
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
-                Send(now, UpstreamHandshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+                Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
                 break;
             case UpstreamInput.TryAgain when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
                 Leave("Connecting to the master anew, by changed settings", now, outbox);
@@ -317,7 +317,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         outbox.Add(UpstreamEffect.LinkUp.Instance);
 
         // At once: a master that streamed the snapshot begins with the commands only after it.
-        Send(now, UpstreamHandshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+        Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
     }
 
     private void Watch(long now, List<UpstreamEffect> outbox)
@@ -337,7 +337,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
 
         if (State == UpstreamState.Streaming && now - _saidAt >= Settings.AckPeriodMs)
-            Send(now, UpstreamHandshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+            Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
         else if (State is UpstreamState.ReceivesSnapshot or UpstreamState.Loading && now - _saidAt >= KeepAliveMs)
             Send(now, NewLine, outbox);
     }

@@ -24,6 +24,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     private readonly OutputBuffer _output = new();
     private readonly ActorConnects _connects = new(context.Machine.Network);
 
+    private List<UpstreamEffect>? _spareOutbox;
     private UpstreamLink? _link;
     private int _generation;
     private int _attempt;
@@ -188,7 +189,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     {
         while (connection == _connection && connection.Unread.Length > 0 && !_keyspaceHasBuffer)
         {
-            List<UpstreamEffect> outbox = [];
+            var outbox = TakeOutbox();
             var used = _link!.Receive(Now, connection.Unread, outbox);
             Perform(outbox);
             connection.Consume(used);
@@ -232,7 +233,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     {
         if (_link is null)
             return;
-        List<UpstreamEffect> outbox = [];
+        var outbox = TakeOutbox();
         _link.FsyncedOffset = master.Offsets.Fsynced;
         _link.KeptOffset = master.Offsets.Kept;
         _link.ConfirmsAtOnce = master.Offsets.HasQuorum && _link.KeptOffset == long.MaxValue;
@@ -240,14 +241,25 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         Perform(outbox);
     }
 
+    /// <summary>An effect may cause another step, which then gets a list of its own.</summary>
+    private List<UpstreamEffect> TakeOutbox()
+    {
+        var outbox = _spareOutbox ?? [];
+        _spareOutbox = null;
+        return outbox;
+    }
+
     private void Perform(List<UpstreamEffect> outbox)
     {
         foreach (var effect in outbox)
             Perform(effect);
+        var hasChanged = outbox.Count > 0;
+        outbox.Clear();
+        _spareOutbox = outbox;
         if (_link is null)
             return;
         ArmTimer();
-        ShowView(outbox.Count > 0);
+        ShowView(hasChanged);
     }
 
     private void Perform(UpstreamEffect effect)

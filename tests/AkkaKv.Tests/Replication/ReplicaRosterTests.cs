@@ -1,4 +1,5 @@
 using AkkaKv.Replication;
+using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Replication;
 
@@ -33,6 +34,14 @@ public sealed class ReplicaRosterTests
         _roster.Acknowledge(1, 100, ReplicaRoster.TwinAfterMs);
 
         Assert.Equal(2, _roster.CountAcked(100));
+    }
+
+    [Fact]
+    public void An_acknowledgement_allocates_nothing()
+    {
+        Attach(1, acked: 100, now: 0);
+
+        Assert.Equal(0, ManagedMemory.TakenBy(() => _roster.Acknowledge(1, 120, 0)));
     }
 
     [Fact]
