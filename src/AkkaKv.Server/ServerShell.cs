@@ -3,6 +3,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
 using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Logging;
 using AkkaKv.Server.Operations;
@@ -40,6 +41,7 @@ internal sealed class ServerShell(Func<LoadedConfiguration?> load, StopSignals s
     /// <inheritdoc/>
     public void OnServing()
     {
+        StartupGarbage.Collect();
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         ServiceManager.Tell(ServiceManager.Ready);
     }

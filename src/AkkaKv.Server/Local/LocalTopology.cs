@@ -84,6 +84,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         using var listening = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] listeners = [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
         Task[] watches = [.. _children.Select(child => WatchAsync(child, directory))];
+        StartupGarbage.Collect();
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping = true;
         screen.Say("stopping");
