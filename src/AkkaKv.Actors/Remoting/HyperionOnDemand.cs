@@ -17,8 +17,7 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
 
     private const string SettingsPath = "akka.actor.serialization-settings.hyperion";
 
-    private readonly Lazy<HyperionGuard> _guard;
-    private readonly Lazy<HyperionSerializer> _hyperion;
+    private readonly Func<Config> _settings;
 
     /// <summary>Called by the actor system where the serializer's name has no settings.</summary>
     public HyperionOnDemand(ExtendedActorSystem system)
@@ -28,28 +27,28 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
 
     /// <summary>Called by the actor system with the settings of the serializer's name. Those of <c>json</c> list no types, so Hyperion's own stand over them.</summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
-        : base(system)
-    {
-        Config Settings() => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
-        _guard = new(() => CreateGuard(Settings()));
-        _hyperion = new(() => new HyperionSerializer(system, HyperionSerializerSettings.Create(Settings()).WithTypeFilter(_guard.Value)));
-    }
+        : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 
     /// <inheritdoc/>
     public override int Identifier => HyperionId;
+
+    /// <remarks>A <see cref="Lazy{T}"/> would load Hyperion's assemblies at the start. Two threads may each make one, which does no harm.</remarks>
+    private HyperionGuard Guard => field ??= CreateGuard(_settings());
+
+    private HyperionSerializer Hyperion => field ??= new HyperionSerializer(system, HyperionSerializerSettings.Create(_settings()).WithTypeFilter(Guard));
 
     /// <inheritdoc/>
     public override string Manifest(object o) => "";
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) =>
-        _guard.Value.Lists(obj.GetType()) ? _hyperion.Value.ToBinary(obj) : throw new SerializationException($"{obj.GetType()} has no serializer, and is not in {SettingsPath}.allowed-types");
+        Guard.Lists(obj.GetType()) ? Hyperion.ToBinary(obj) : throw new SerializationException($"{obj.GetType()} has no serializer, and is not in {SettingsPath}.allowed-types");
 
     /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, string manifest)
     {
-        _guard.Value.Check(bytes);
-        return _hyperion.Value.FromBinary(bytes, typeof(object));
+        Guard.Check(bytes);
+        return Hyperion.FromBinary(bytes, typeof(object));
     }
 
     /// <summary>Hyperion takes an empty list to mean that every type is allowed, and the two options change its format from the one that the guard knows.</summary>
