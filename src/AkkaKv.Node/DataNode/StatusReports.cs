@@ -3,6 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.DataNode;
 
@@ -11,6 +12,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
 {
     private DataNodeStatus? _reported;
     private long _reportedAt;
+    private (QuorumReport? Report, string Text) _quorum = (null, "");
     private bool _wasFailingOver;
 
     /// <summary><c>cluster-node-timeout</c>, if an operator has set it; else 0.</summary>
@@ -34,22 +36,25 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
         context.Shell.Announcer.Post(status);
     }
 
+    /// <summary>Runs at every cron, so it does not gather all that INFO shows.</summary>
     private DataNodeStatus ReadStatus()
     {
-        var facts = replication.GetFacts();
+        var master = replication.Upstream;
+        if (replication.Quorum.Report is var quorum && quorum != _quorum.Report)
+            _quorum = (quorum, quorum?.ToString() ?? "");
         return new DataNodeStatus(
             context.Settings.Gateway.ReachableHost,
             context.Settings.Gateway.ReachablePort,
             engine.Server.Facts.RunId,
-            IsMaster: facts.Master is null,
-            facts.Master?.Host ?? "",
-            facts.Master?.Port ?? 0,
+            IsMaster: master is null,
+            master?.Host ?? "",
+            master?.Port ?? 0,
             LinkUp: replication.IsMasterLinkUp,
-            facts.Offset,
+            replication.Offset,
             engine.Settings.PromotionPriority(engine.Cluster is not null))
         {
             MayDiffer = replication.MayDiffer,
-            Quorum = replication.Quorum.Report?.ToString() ?? "",
+            Quorum = _quorum.Text,
             Hostname = engine.Settings.Get(Setting.ClusterAnnounceHostname),
             NodeTimeoutMs = NodeTimeoutMs,
             Zone = engine.Settings.Get(Setting.AvailabilityZone),
