@@ -5,6 +5,8 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Node;
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.DataNode;
+using AkkaKv.Node.SentinelNode;
+using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
@@ -22,13 +24,15 @@ internal sealed class PulseActor : HandlerActor
     private readonly SentinelVoices _sentinels = new(new ActorClusterLinks(Context, Context.Self));
     private readonly KeyspaceProbe _probe;
     private readonly GatewaySettings _gateway;
-    private readonly TimeSpan _interval;
-    private ICancelable? _looking;
+    private readonly long _intervalMs;
+    private readonly IActorRef _self = Context.Self;
+    private readonly IAdvancedScheduler _scheduler = Context.System.Scheduler.Advanced;
+    private volatile bool _isStopped;
     private IDisposable? _subscription;
 
     public PulseActor(NodeSettings settings, IActorRef keyspace)
     {
-        (_gateway, _interval) = (settings.Gateway, settings.Cluster.PulseInterval);
+        (_gateway, _intervalMs) = (settings.Gateway, (long)settings.Cluster.PulseInterval.TotalMilliseconds);
         _probe = new KeyspaceProbe(keyspace.AsMailbox(), _machine.Workers);
         Receive<ClusterMember>(member => _sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
         Receive<KeyspaceAtWork>(_sentinels.TellAll);
@@ -41,22 +45,33 @@ internal sealed class PulseActor : HandlerActor
     protected override void PreStart()
     {
         _subscription = Context.GetMembership().Subscribe(Self);
-        var self = Self;
-        _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(_interval, _interval, () => Look(self));
+        LookAfter(_intervalMs);
     }
 
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _looking?.Cancel();
+        _isStopped = true;
         _subscription?.Dispose();
     }
 
     /// <summary>On the scheduler's thread: while all is well nobody is woken to see that.</summary>
-    private void Look(IActorRef self)
+    private void Look(long lateMs)
     {
-        var forMs = Math.Max(_probe.Look(_machine.Clock.MonotonicMs), _machine.Network.LongestStallMs);
+        if (_isStopped)
+            return;
+        var forMs = Math.Max(_probe.Look(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
+
+        // What begins after this look is not worth saying any earlier.
+        LookAfter(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, WorthSayingMs) : _intervalMs);
         if (forMs >= WorthSayingMs)
-            self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
+            _self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
+    }
+
+    private void LookAfter(long periodMs)
+    {
+        var now = _machine.Clock.SentinelMs();
+        var delayMs = Beat.After(now, periodMs) - now;
+        _scheduler.ScheduleOnce(TimeSpan.FromMilliseconds(delayMs), () => Look(Math.Max(0, delayMs - _intervalMs)));
     }
 }

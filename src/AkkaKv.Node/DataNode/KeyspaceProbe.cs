@@ -18,22 +18,29 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>The node's run id; empty until the first answer.</summary>
     public string RunId { get; private set; } = "";
 
+    /// <summary>Whether the last look found the keyspace between two turns, with one finished since the look before.</summary>
+    public bool IsIdle { get; private set; }
+
     /// <summary>How long the present question has waited, milliseconds; 0 when it was answered, and then the next one is asked.</summary>
-    public long Look(long now)
+    /// <param name="now">Monotonic milliseconds.</param>
+    /// <param name="lateMs">By how much this look was put off because the keyspace was idle. What it finds counts as found that much earlier.</param>
+    public long Look(long now, long lateMs)
     {
+        IsIdle = false;
         if (_isWaiting)
             return now - _askedAt;
         var turnCount = _turn?.Engine.Statistics.TurnCount ?? 0;
         if (turnCount != _turnCount)
             (_turnCount, _progressAt, _quietLooks) = (turnCount, now, 0);
         else
-            _quietLooks++;
+            _quietLooks += lateMs > 0 ? QuietLooksMax : 1;
 
         // A keyspace that is between two turns lets nothing wait, and need not be woken to say so. If even its cron stays away, it may be kept from running.
         var isBetweenTurns = _turn is { IsUnderWay: false };
+        IsIdle = isBetweenTurns && _quietLooks == 0;
         if (isBetweenTurns && _quietLooks < QuietLooksMax)
             return 0;
-        _askedAt = isBetweenTurns ? _progressAt : now;
+        _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 
         // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile.

@@ -1,0 +1,58 @@
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.LifeCycle;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>An idle keyspace is looked at every 100 ms in place of every 50, and a stall is still known after 150.</summary>
+public sealed class KeyspaceProbeTests : IMailbox, IDisposable
+{
+    private readonly TestNode _node = new();
+    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceProbe _probe;
+
+    public KeyspaceProbeTests()
+    {
+        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(Machine.Real.Clock, quorum: null), fence: null, Machine.Real);
+        _probe = new KeyspaceProbe(this, new ManualWorkers());
+        _turn.Begin();
+        ((IKeyspaceWork)_probe).Execute(_turn);
+        _turn.End();
+        _probe.Look(1_000, lateMs: 0);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    void IMailbox.Post(object message)
+    {
+        // The keyspace never gets to it.
+    }
+
+    [Fact]
+    public void A_keyspace_whose_turns_end_is_idle()
+    {
+        _turn.Begin();
+        _turn.End();
+        Assert.Equal(0, _probe.Look(1_100, lateMs: 50));
+        Assert.True(_probe.IsIdle);
+    }
+
+    [Fact]
+    public void A_long_turn_counts_from_the_look_that_was_left_out()
+    {
+        _turn.Begin();
+        _probe.Look(1_100, lateMs: 50);
+        Assert.False(_probe.IsIdle);
+        Assert.Equal(100, _probe.Look(1_150, lateMs: 0));
+    }
+
+    [Fact]
+    public void A_keyspace_that_gets_no_turn_counts_as_waiting_since_its_last()
+    {
+        _probe.Look(1_100, lateMs: 50);
+        Assert.False(_probe.IsIdle);
+        Assert.Equal(150, _probe.Look(1_150, lateMs: 0));
+    }
+}
