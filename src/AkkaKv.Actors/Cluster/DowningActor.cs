@@ -12,7 +12,7 @@ namespace AkkaKv.Actors.Cluster;
 /// The gossip that calls a member unreachable gets to that member only if it is alive and some link to it works. Akka does not always carry that fact to a leader that has no link to the member
 /// itself, so every node that knows it tells the leaders.
 /// </remarks>
-internal sealed class DowningActor : HandlerActor, IWithTimers
+internal sealed class DowningActor : HandlerActor
 {
     private const long LookIntervalMs = 500;
 
@@ -24,6 +24,8 @@ internal sealed class DowningActor : HandlerActor, IWithTimers
     private readonly DowningPolicy _policy = new((long)Context.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after").TotalMilliseconds);
     private readonly Dictionary<int, long> _reportedAt = [];
     private long _lookedAt = Environment.TickCount64;
+    private volatile bool _sawUnreachable;
+    private ICancelable? _looking;
 
     /// <summary>Creates it.</summary>
     public DowningActor()
@@ -33,10 +35,20 @@ internal sealed class DowningActor : HandlerActor, IWithTimers
     }
 
     /// <inheritdoc/>
-    public ITimerScheduler Timers { get; set; } = null!;
+    protected override void PreStart()
+    {
+        var (self, interval) = (Self, TimeSpan.FromMilliseconds(LookIntervalMs));
+
+        // On the scheduler's thread: while all are reachable the actor is not woken. One more look ends the policy's counts.
+        _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
+        {
+            if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
+                self.Tell(Look.Instance, ActorRefs.NoSender);
+        });
+    }
 
     /// <inheritdoc/>
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Look), Look.Instance, TimeSpan.FromMilliseconds(LookIntervalMs));
+    protected override void PostStop() => _looking?.Cancel();
 
     private void OnLook()
     {
@@ -48,6 +60,7 @@ internal sealed class DowningActor : HandlerActor, IWithTimers
         foreach (var (uid, _) in _reportedAt.Where(report => now - report.Value > ReportValidMs).ToList())
             _reportedAt.Remove(uid);
         var state = _cluster.State;
+        _sawUnreachable = state.Unreachable.Count > 0;
         ReportReached(state);
 
         // Only leaders get the reports, so a new leader begins to count anew.

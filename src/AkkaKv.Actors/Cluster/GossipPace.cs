@@ -11,18 +11,20 @@ internal sealed class GossipPace(Akka.Cluster.Cluster cluster)
 {
     private ClusterEvent.CurrentClusterState? _judged;
     private bool _isSettled;
+    private Address[] _addresses = [];
 
-    /// <summary>Whether a periodic timer has nothing to do now. The timers of the failure detector always have.</summary>
+    /// <summary>Whether a periodic timer has nothing to do now. The one that marks members unreachable has none while the failure detector misses nobody. Heartbeats always leave.</summary>
     public bool IsIdle(ICanTell receiver, TimeSpan interval)
     {
         var settings = cluster.Settings;
-        if ((interval != settings.GossipInterval && interval != settings.LeaderActionsInterval) || interval == settings.UnreachableNodesReaperInterval)
+        var mayReap = interval == settings.UnreachableNodesReaperInterval;
+        if (interval != settings.GossipInterval && interval != settings.LeaderActionsInterval && !mayReap)
             return false;
         if (receiver is not IActorRef { Path: { Name: "daemon", Parent.Name: "core" } })
             return false;
         if (cluster.State is var state && !ReferenceEquals(state, _judged))
-            (_judged, _isSettled) = (state, IsSettled(state));
-        return _isSettled;
+            (_judged, _isSettled, _addresses) = (state, IsSettled(state), [.. state.Members.Select(member => member.Address)]);
+        return _isSettled && (!mayReap || Array.TrueForAll(_addresses, cluster.FailureDetector.IsAvailable));
     }
 
     private static bool IsSettled(ClusterEvent.CurrentClusterState state) =>
