@@ -17,9 +17,13 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
     /// <summary>So long a shard has to have more to do than others before something moves: nobody wants slots to move because data are being loaded.</summary>
     private const long UnevenMs = 60_000;
 
+    /// <summary>A plan looks at all shards. While they are even, only about this many plans are made in the time in which each reports once.</summary>
+    private const int PlansPerRound = 8;
+
     private readonly Dictionary<string, (ShardLoad Load, long At)> _loads = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withoutShare = new(StringComparer.Ordinal);
     private long _mapVersion;
+    private int _unplannedReports;
     private long _restsUntil;
     private long? _unevenSince;
 
@@ -37,6 +41,10 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
             return null;
         if (map.Version != _mapVersion)
             (_mapVersion, _restsUntil) = (map.Version, now + RestMs);
+        var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0;
+        if (isRoutine && ++_unplannedReports < _loads.Count / PlansPerRound)
+            return null;
+        _unplannedReports = 0;
         var known = KnownLoads(view, now);
 
         // A shard that the map has never named is new.

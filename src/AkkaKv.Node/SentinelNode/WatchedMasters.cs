@@ -21,6 +21,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withoutMaster = new(StringComparer.Ordinal);
     private readonly Dictionary<HostPort, string> _shardNames = [];
+    private ILookup<HostPort, string>? _namesByNode;
 
     /// <summary>The masters, ordered by name.</summary>
     public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
@@ -51,6 +52,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     {
         var summary = new MasterSummary(settings.Name, "ok", settings.Address, 0, 1, 0, false);
         _entries[settings.Name] = new WatchedEntry(settings, Start(settings), summary, null);
+        _namesByNode = null;
     }
 
     /// <summary>Begins to watch a new master, and adds it to the journal.</summary>
@@ -79,6 +81,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     {
         if (!_entries.Remove(masterName, out var entry))
             return;
+        _namesByNode = null;
         entry.Monitor.Post(new WatchEnded(IsRemoved: true));
         host.Stop(entry.Monitor);
         journal.Change(journal.State.Without(masterName));
@@ -105,12 +108,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
 
         var isKnown = false;
-        foreach (var (monitor, summary) in _entries.Values.Select(entry => (entry.Monitor, entry.Summary)))
+        foreach (var name in master is { } followed ? NamesAt(node).Union(NamesAt(followed).Where(name => _entries[name].Summary.NodeAddress == followed)) : NamesAt(node))
         {
-            if (summary.NodeAddress != node && summary.NodeAddress != master && !summary.ReplicaAddresses.Contains(node))
-                continue;
             isKnown = true;
-            monitor.Post(news);
+            _entries[name].Monitor.Post(news);
         }
 
         if (!isKnown)
@@ -124,8 +125,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void Settle(HostPort node, string masterName, ClusterView view)
     {
         _shardNames[node] = masterName;
-        foreach (var (name, entry) in _entries)
+        foreach (var name in NamesAt(node))
         {
+            var entry = _entries[name];
             if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
                 entry.Monitor.Post(new ReplicaDismissed(node, IsElsewhere: true));
             if (entry.Summary.NodeAddress != node)
@@ -150,6 +152,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     {
         if (_entries.GetValueOrDefault(summary.Name) is { } entry)
             _entries[summary.Name] = entry with { Summary = summary };
+        _namesByNode = null;
     }
 
     /// <summary>A master has another address now.</summary>
@@ -168,6 +171,11 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         _entries[entry.Settings.Name] = entry with { Monitor = Start(entry.Settings) };
         return true;
     }
+
+    /// <summary>The masters whose summaries list a node. Every node reports every second, so a search through all would cost the square of their number.</summary>
+    private IEnumerable<string> NamesAt(HostPort node) => (_namesByNode ??= _entries
+        .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]), (entry, address) => (Address: address, Name: entry.Key))
+        .ToLookup(pair => pair.Address, pair => pair.Name))[node];
 
     private IMailbox Start(MasterSettings master)
     {

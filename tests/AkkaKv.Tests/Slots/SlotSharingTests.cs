@@ -69,6 +69,50 @@ public sealed class SlotSharingTests
             Assert.InRange((((double)load.Bytes / _bytes.Sum()) + ((double)load.CommandsPerSecond / _commands.Sum())) / 2, 0.25 * 0.75, 0.25 * 1.25));
     }
 
+    [Fact]
+    public void A_hundred_even_shards_are_compared_a_few_times_in_a_round_and_one_that_leaves_is_answered_at_once()
+    {
+        var (sharing, view, plans) = HundredShards();
+        foreach (Shard shard in view.Shards)
+            Assert.Null(sharing.Hear(new ShardLoad(shard.Name, 0, 0), view, 5_000));
+        Assert.InRange(plans.Count, 8, 9);
+        Assert.Equal("s7", sharing.Hear(new ShardLoad("s7", 0, 0) { Leaves = true }, view, 5_000)?.From);
+    }
+
+    [Fact]
+    public void One_of_a_hundred_shards_that_has_too_much_for_a_minute_gives_a_share()
+    {
+        var (sharing, view, _) = HundredShards();
+        ShareToMove? share = null;
+        for (long now = 5_000; now <= 70_000; now += 5_000)
+        {
+            foreach (Shard shard in view.Shards)
+                share ??= sharing.Hear(new ShardLoad(shard.Name, 0, shard.Name == "s7" ? 100_000 : 1_000), view, now);
+        }
+
+        Assert.Equal("s7", share?.From);
+    }
+
+    /// <summary>All have reported once. The list gets the time of each comparison from now on.</summary>
+    private static (SlotSharing Sharing, ClusterView View, List<long> Plans) HundredShards()
+    {
+        string[] names = [.. Enumerable.Range(0, 100).Select(index => $"s{index}")];
+        var view = new ClusterView(SlotMap.Even(names), [.. names.Select((name, index) => new Shard(name, 0, new ShardNode("10.0.0.1", 7001 + index), []))]);
+        List<long> plans = [];
+        var sharing = new SlotSharing(IsEmptied, _ => true, (_, _) => true);
+        foreach (string name in names)
+            sharing.Hear(new ShardLoad(name, 0, 0), view, 0);
+        plans.Clear();
+        return (sharing, view, plans);
+
+        bool IsEmptied(string name, long now)
+        {
+            if (name == names[0])
+                plans.Add(now);
+            return false;
+        }
+    }
+
     private void Run(params string[] names)
     {
         var sharing = new SlotSharing((_, _) => false, _ => true, (_, _) => true);
