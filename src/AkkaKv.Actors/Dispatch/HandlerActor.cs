@@ -9,16 +9,11 @@ namespace AkkaKv.Actors.Dispatch;
 /// </summary>
 public abstract class HandlerActor : UntypedActor
 {
-    private readonly List<Func<object, bool>> _handlers = [];
+    private readonly List<(Type Type, Action<object> Handle)> _handlers = [];
+    private readonly Dictionary<Type, Action<object>> _handlerByType = [];
 
     /// <summary>From now on messages of a type are handled so, unless a handler that was named before takes them.</summary>
-    protected void Receive<T>(Action<T> handler) => _handlers.Add(message =>
-    {
-        if (message is not T wanted)
-            return false;
-        handler(wanted);
-        return true;
-    });
+    protected void Receive<T>(Action<T> handler) => _handlers.Add((typeof(T), message => handler((T)message)));
 
     /// <summary>Whether the actor goes on with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
     private protected virtual bool OutlivesDefects => false;
@@ -44,11 +39,12 @@ public abstract class HandlerActor : UntypedActor
 
     private void Dispatch(object message)
     {
-        foreach (var handler in _handlers)
-        {
-            if (handler(message))
-                return;
-        }
-        Unhandled(message);
+        var type = message.GetType();
+        if ((_handlerByType.GetValueOrDefault(type) ?? FindHandler(type)) is { } handle)
+            handle(message);
+        else
+            Unhandled(message);
     }
+
+    private Action<object>? FindHandler(Type type) => _handlers.Find(handler => handler.Type.IsAssignableFrom(type)).Handle is { } found ? _handlerByType[type] = found : null;
 }

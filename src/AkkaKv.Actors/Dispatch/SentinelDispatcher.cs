@@ -8,7 +8,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.Dispatch;
 
 /// <summary>
-/// Runs one sentinel's actor. It only passes heartbeats on, so they are handled on the thread that brings them. Any other message may wait for a disk, a name server or a new process:
+/// Runs a sentinel's actor, or the node's actor beside it. It only passes heartbeats on, so they are handled on the thread that brings them. Any other message may wait for a disk, a name server or a new process:
 /// while one may be in the mailbox, the actor runs on the thread pool.
 /// </summary>
 internal sealed class SentinelDispatcher : MessageDispatcher

@@ -98,7 +98,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         // Here a damaged file fails the node's start, and not only the actor.
         if (ClusterMemory.IsKeptBy(settings))
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
-        return Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
+        var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
+
+        // A sentinel hears every node every second, and passes that on without a thread hop. A keyspace would keep the socket's thread for its clients.
+        return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
     /// <inheritdoc/>

@@ -53,12 +53,12 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             if (FindRoute(frame) is not { } route)
                 return;
             var body = frame[route.Header.Length..];
-            if (route.LastMessage is null || !body.SequenceEqual(route.LastBody))
+            if (route.Recent.Find(body) is not { } message)
             {
                 var bytes = body.ToArray();
-                (route.LastMessage, route.LastBody) = (system.Serialization.Deserialize(bytes, route.Serializer, route.Manifest), bytes);
+                route.Recent.Add(bytes, message = system.Serialization.Deserialize(bytes, route.Serializer, route.Manifest));
             }
-            route.Receiver.Tell(route.LastMessage, route.Sender);
+            route.Receiver.Tell(message, route.Sender);
         }
         catch (Exception e)
         {
@@ -91,9 +91,6 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 
     private sealed record Inbound(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
     {
-        /// <summary>Messages are immutable, and most repeat the one before.</summary>
-        public object? LastMessage { get; set; }
-
-        public byte[] LastBody { get; set; } = [];
+        public RecentMessages Recent { get; } = new();
     }
 }
