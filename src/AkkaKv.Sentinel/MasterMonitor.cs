@@ -8,7 +8,7 @@ namespace AkkaKv.Sentinel;
 /// <see cref="Step"/>, perform the effects in order, and call again at <see cref="NextDeadline"/> at the latest.
 /// </summary>
 /// <remarks>
-/// A step is always complete: links are maintained, down detection runs, then (unless in TILT) opinions are counted, the failover
+/// A step is complete, unless it only notes a sign of life before the next deadline: links are maintained, down detection runs, then (unless in TILT) opinions are counted, the failover
 /// advances as far as it can, and wrong roles are corrected; last, peers are told if anything they should know changed. Epochs are kept
 /// per master, not per sentinel as in Redis: elections of different masters do not disturb each other.
 /// </remarks>
@@ -134,8 +134,10 @@ public sealed class MasterMonitor
         // What holds this process up holds up others of the machine.
         if (!State.InTilt)
             State.Patience.Note(_clock.StoodStillMs);
+        var isRoutine = now < NextDeadline && IsSignOfLifeOnly(input);
+        var effectCount = outbox.Count;
         TakeIn(input);
-        if (_isEnded)
+        if (_isEnded || (isRoutine && outbox.Count == effectCount))
             return;
         Advance();
         NextDeadline = _clock.Expect(ComputeDeadline());
@@ -155,6 +157,14 @@ public sealed class MasterMonitor
         Step(now, TimePassed.Instance, outbox);
         return (State.Leader, State.LeaderEpoch);
     }
+
+    /// <summary>Whether an input can only put deadlines off: a PONG or a repeated hello while all are up. Most inputs at rest are such.</summary>
+    private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
+    {
+        ReplyArrived { Tag: CommandTag.Ping, Text: "PONG" } => true,
+        PeerMessageArrived { Message: SentinelHello { Phase: FailoverPhase.None } hello } => hello == State.FindPeer(hello.SenderId)?.Hello,
+        _ => false,
+    };
 
     private void TakeIn(SentinelInput input)
     {

@@ -110,15 +110,20 @@ internal sealed class MonitorState
     /// <summary>Where clients are sent.</summary>
     public HostPort CurrentAddress => NewMaster?.Address ?? Master.Address;
 
-    public IEnumerable<WatchedInstance> Instances
+    /// <summary>The master and its replicas. The array is kept while they stay the same, because every step walks it several times.</summary>
+    public WatchedInstance[] Instances
     {
         get
         {
-            yield return Master;
-            foreach (var replica in Replicas)
-                yield return replica;
+            var isSame = field.Length == Replicas.Count + 1 && field[0] == Master;
+            for (var index = 1; isSame && index < field.Length; index++)
+                isSame = field[index] == Replicas[index - 1];
+            return isSame ? field : field = [Master, .. Replicas];
         }
-    }
+    } = [];
+
+    /// <summary>No instance and no peer is down, and this sentinel trusts its clock.</summary>
+    public bool IsAllUp => !InTilt && !Master.IsDown && !Replicas.Exists(replica => replica.IsDown) && !Peers.Exists(peer => peer.IsDown);
 
     /// <summary>Host names, each with the address at which an instance was last reached by it.</summary>
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
