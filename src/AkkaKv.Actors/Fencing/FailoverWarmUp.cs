@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
@@ -19,10 +20,26 @@ internal static class FailoverWarmUp
         if (!settings.Cluster.Enabled)
             return;
 
-        // The first error of a socket compiles and fills the runtime's tables of error codes.
-        _ = new SocketException((int)SocketError.ConnectionRefused);
+        FailOnSocket();
         if (settings.Roles.HasFlag(RoleSet.Data))
+        {
             TakeOver();
+            TakeoverCode.Load();
+        }
+    }
+
+    /// <summary>The first error of a socket compiles and fills the runtime's tables of error codes, of which each of two assemblies has a copy.</summary>
+    private static void FailOnSocket()
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // It was never connected.
+        }
     }
 
     private static void TakeOver()
@@ -36,5 +53,9 @@ internal static class FailoverWarmUp
         if (leadership.NextMark() is { } mark)
             leadership.Marked(mark, mark.Encode().Length);
         leadership.Count(long.MaxValue);
+
+        // What counting the confirmations of several members and admitting a router need from .NET.
+        new long[] { 2, 1, 0 }.AsSpan().Sort();
+        _ = RouterProof.Of(Name, Name);
     }
 }
