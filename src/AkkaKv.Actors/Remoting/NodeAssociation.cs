@@ -14,6 +14,9 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Unsent bytes up to which more is taken; Akka keeps the rest and tries again.</summary>
     private const int UnsentMax = 32 * 1024 * 1024;
 
+    /// <summary>How much later Akka.Remote is told that the other node has ended the connection.</summary>
+    private const int LossNoticeDelayMs = 60;
+
     private const int BufferLengthMin = 4 * 1024;
 
     /// <summary>Buffers that have grown beyond it are not kept.</summary>
@@ -255,12 +258,13 @@ internal sealed class NodeAssociation : AssociationHandle
         {
             // Told below.
         }
+        var isLost = !Volatile.Read(ref _isClosing);
         Abort();
         _link?.OnClosed(this);
         _ended.TrySetResult();
 
-        // Akka.Remote takes milliseconds to stop its actors. If a master has died, votes wait for this socket thread meanwhile.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        // Akka.Remote takes milliseconds to stop its actors, in every process at once. If a master has died, its failover needs the processors first.
+        await Task.Delay(isLost ? LossNoticeDelayMs : 0).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }
 
