@@ -220,6 +220,7 @@ public sealed class MasterMonitor
                 _reports.OnAtWork(atWork);
                 break;
             case LeaseMessageArrived { Message: LeaseRequest request }:
+                _reports.OnLeaseRequest(request);
                 _leases.OnRequest(request);
                 break;
             case LeaseMessageArrived { Message: LeaseReturned returned }:
@@ -360,6 +361,8 @@ public sealed class MasterMonitor
         var isFailingOver = Failover.IsRunning || State.Master.IsObjectivelyDown;
         return instance switch
         {
+            // It reports each change by itself. Only the sentinel that chooses among the replicas needs an answer to a question of its own.
+            WatchedReplica { TellsItsState: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),

@@ -38,7 +38,7 @@ internal sealed class SubjectiveDetector(MonitorState monitor, ElectionSchedule 
 
     private void CheckInstance(WatchedInstance instance, bool isInWrongRole)
     {
-        var isSilent = instance.Link.SilentSince is { } since && monitor.Now - since > monitor.Patience.LimitMs;
+        var isSilent = instance.Link.IsSilent;
         var isRefused = monitor.Settings.TrustHardEvidence && instance.Link.IsRefusedAfterLoss;
         var isDown = isSilent || isRefused || isInWrongRole;
         if (isDown && !instance.IsDown)

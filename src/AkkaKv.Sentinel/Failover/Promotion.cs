@@ -161,7 +161,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     /// <summary>Whether an answer is still to be expected that counts. With a quorum the master's does as well, if it lives.</summary>
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
-        && (instance is WatchedReplica ? !instance.IsDown : QuorumChoice.IsNeeded(monitor));
+        && (instance is WatchedReplica ? !instance.IsDown : QuorumChoice.IsNeeded(monitor) && !IsMasterDispensable);
+
+    /// <summary>A frozen master still accepts connections. Once the shard has a past, the choice rests on any majority of the members, so its answer is not waited for.</summary>
+    private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
     /// <summary>
     /// A handover fails if only some of the three processes have learned the cluster's id, so a user's order waits while the id spreads, or is about to be created.

@@ -24,6 +24,7 @@ internal sealed class InstanceLink
     private int _failedAttempts;
     private bool _wasUp;
     private long _atWorkAt = long.MinValue;
+    private long _infoWantedAt = long.MaxValue;
     private string _lastError = "";
     private string _introducedWith = "";
     private long? _unmatchedSince;
@@ -73,6 +74,9 @@ internal sealed class InstanceLink
 
     /// <summary>Since when nothing is heard of the instance, neither an answer nor that it is at work; null when the last PING was answered well.</summary>
     public long? SilentSince => (PingPendingSince ?? (IsUp ? null : LastOkReplyAt)) is { } since ? Math.Max(since, _atWorkAt) : null;
+
+    /// <summary>Whether that silence has lasted longer than <see cref="Patience"/> bears.</summary>
+    public bool IsSilent => SilentSince is { } since && _monitor.Now - since > _monitor.Patience.LimitMs;
 
     public long? LastPingSentAt { get; private set; }
 
@@ -202,6 +206,7 @@ internal sealed class InstanceLink
     public void RequestInfo()
     {
         InfoRequestedAt = _monitor.Now;
+        _infoWantedAt = long.MaxValue;
         _infoAsked.Enqueue(_monitor.Now);
         Send(CommandTag.Info, "INFO");
     }
@@ -212,6 +217,9 @@ internal sealed class InstanceLink
         if (IsUp && _infoAsked.Count == 0)
             RequestInfo();
     }
+
+    /// <summary>Asks for INFO at that time, unless it has been asked for in between.</summary>
+    public void RequestInfoBy(long time) => _infoWantedAt = Math.Min(_infoWantedAt, time);
 
     public void Send(CommandTag tag, params string[] arguments)
     {
@@ -276,7 +284,7 @@ internal sealed class InstanceLink
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked
         ? asked + Math.Max(infoPeriodMs, _monitor.Timings.PingPeriodMs)
-        : (InfoRequestedAt ?? _stateSince) + (_unmatchedSince is null ? infoPeriodMs : Math.Min(infoPeriodMs, PingPeriodMs));
+        : Math.Min(_infoWantedAt, (InfoRequestedAt ?? _stateSince) + (_unmatchedSince is null ? infoPeriodMs : Math.Min(infoPeriodMs, PingPeriodMs)));
 
     private long HalfOpenAt => PingPendingSince is not null && SilentSince is { } since
         ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.Patience.LimitMs / 2) + 1

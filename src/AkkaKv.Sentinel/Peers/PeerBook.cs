@@ -197,8 +197,8 @@ internal sealed class PeerBook(
         if (monitor.Master.IsConfirmed || hello.SenderId == monitor.Identity.Id || hello.MasterAddress != monitor.Master.Address)
             return;
         monitor.Master.IsConfirmed = true;
-        // A sentinel that is met now is written down with it.
-        if (monitor.FindPeer(hello.SenderId) is not null)
+        // A sentinel that is met now is written down with it, and an elected master is written down as confirmed.
+        if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
             monitor.Persist();
     }
 

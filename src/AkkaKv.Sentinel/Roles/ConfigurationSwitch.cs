@@ -40,7 +40,13 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         monitor.Persist();
         monitor.Announce(address);
         foreach (var instance in monitor.Instances)
-            instance.Link.RequestInfoSoon();
+        {
+            // Clients wait for these nodes right now, and INFO would only repeat their own reports.
+            if (former.IsDown && instance.TellsItsState)
+                instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);
+            else
+                instance.Link.RequestInfoSoon();
+        }
     }
 
     private void LetGo(IEnumerable<WatchedInstance> strangers)

@@ -43,6 +43,13 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
 
+    /// <summary>Only a master asks for a lease, and it does so before it reports its role. The promotion and the lease's epoch then share one write to the disk.</summary>
+    public void OnLeaseRequest(LeaseRequest request)
+    {
+        if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
+            failover.OnReplicaBecameMaster(chosen);
+    }
+
     /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
     private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 

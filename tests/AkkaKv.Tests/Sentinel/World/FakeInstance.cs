@@ -41,6 +41,9 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
 
     public int Priority { get; set; } = 100;
 
+    /// <summary>The sentinel behind each INFO that it has answered.</summary>
+    public List<string> InfoAskers { get; } = [];
+
     /// <summary>What it says about its link to its master while that is down.</summary>
     public int LinkDownSeconds { get; set; } = 1;
 
@@ -69,6 +72,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
             case "PING":
                 return (ReplyKind.Status, "PONG");
             case "INFO":
+                InfoAskers.Add(sentinel);
                 return (ReplyKind.Text, Info());
             case "PUBLISH":
                 world.Publish(this, command[2]);

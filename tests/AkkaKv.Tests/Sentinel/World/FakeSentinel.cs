@@ -28,6 +28,9 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     /// <summary>The last thing that was written down.</summary>
     public MasterState? Disk { get; set; }
 
+    /// <summary>How often it has written its state.</summary>
+    public int WriteCount { get; private set; }
+
     public List<FailoverTimeline> Timelines { get; } = [];
 
     /// <summary>The scripts that were asked for, with their arguments.</summary>
@@ -140,6 +143,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
                 Send(send);
                 break;
             case Persist persist:
+                WriteCount++;
                 WriteDown(persist.State);
                 break;
             // Without a cluster nobody hears it.

@@ -1,0 +1,104 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Tests.Sentinel.World;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>What a failover of a shard with a quorum does not wait for, and does not ask. The sentinel s1 leads it, and chooses 7002.</summary>
+public class FailoverWaitsTests
+{
+    private static readonly string[] Members = ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"];
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void The_choice_waits_for_a_frozen_master_only_while_the_shard_has_no_past(bool isEstablished, bool waits)
+    {
+        var world = World(isEstablished);
+        world.Instance(7001)!.IsFrozen = true;
+
+        world.RunUntil(() => world.Sentinel("s1").Timelines.Count > 0, 5_000);
+
+        var timeline = world.Sentinel("s1").Timelines[0];
+        Assert.Equal("switched", timeline.Outcome);
+        Assert.Equal(waits, timeline.SelectedAt - timeline.ElectedAt >= new SentinelTimings().SelectionWaitMs);
+    }
+
+    [Theory]
+    [InlineData(7002, FailoverState.ReconfigureReplicas)]
+    [InlineData(7003, FailoverState.WaitPromotion)]
+    public void A_request_for_the_lease_confirms_the_promotion_if_the_chosen_replica_sends_it(int sender, FailoverState expected)
+    {
+        var world = World(isEstablished: true);
+        var leader = world.Sentinel("s1");
+        world.Kill(7001);
+        world.RunUntil(() => leader.Monitor!.FailoverState == FailoverState.WaitPromotion, 5_000);
+
+        leader.Feed(LeaseRequestOf(world, sender, epoch: 3, establishes: false));
+
+        Assert.Equal(expected, leader.Monitor!.FailoverState);
+    }
+
+    [Fact]
+    public void Only_the_leader_asks_a_replica_that_reports_by_itself_for_info()
+    {
+        var world = World(isEstablished: true);
+        var chosen = world.Instance(7002)!;
+        world.Tell(chosen);
+        chosen.InfoAskers.Clear();
+        world.Kill(7001);
+
+        world.RunUntil(() => chosen.MasterPort == 0, 2_500);
+
+        Assert.Equal(["s1"], chosen.InfoAskers.Distinct());
+    }
+
+    [Fact]
+    public void A_new_master_that_reports_by_itself_is_asked_for_info_a_moment_after_the_switch()
+    {
+        var world = World(isEstablished: true);
+        var chosen = world.Instance(7002)!;
+        world.Tell(chosen);
+        world.Kill(7001);
+        world.RunUntil(() => world.Sentinel("s1").Timelines.Count > 0, 2_500);
+        chosen.InfoAskers.Clear();
+
+        world.Run(new SentinelTimings().UrgentInfoPeriodMs / 2);
+        Assert.DoesNotContain("s1", chosen.InfoAskers);
+        world.Run(new SentinelTimings().UrgentInfoPeriodMs);
+        Assert.Contains("s1", chosen.InfoAskers);
+    }
+
+    [Fact]
+    public void A_sentinel_that_does_not_lead_writes_its_vote_and_the_new_master_once_each()
+    {
+        var world = World(isEstablished: true);
+        var before = world.Sentinel("s2").WriteCount;
+        world.Kill(7001);
+
+        world.Run(3_000);
+
+        Assert.Equal((7002, 2), (world.Sentinel("s2").Disk!.Address.Port, world.Sentinel("s2").WriteCount - before));
+    }
+
+    private static SentinelWorld World(bool isEstablished)
+    {
+        var world = new SentinelWorld();
+        foreach (var port in (int[])[7001, 7002, 7003])
+        {
+            var instance = world.AddInstance(port, port == 7001 ? 0 : 7001);
+            (instance.Offset, instance.Quorum) = (100, new QuorumReport($"127.0.0.1:{port}", 2, true, Members));
+        }
+
+        var settings = new MasterSettings { Name = "mymaster", Address = world.Instance(7001)!.Address, Quorum = 2, DownAfterMs = 1000 };
+        foreach (var id in (string[])["s1", "s2", "s3"])
+            world.AddSentinel(id, settings, DeclaredVoters.Of("s1", "s2", "s3"));
+        world.Run(3_000);
+        foreach (var sentinel in world.Sentinels)
+            sentinel.Feed(LeaseRequestOf(world, 7001, epoch: 2, isEstablished));
+        world.Run(100);
+        return world;
+    }
+
+    private static LeaseMessageArrived LeaseRequestOf(SentinelWorld world, int port, long epoch, bool establishes) =>
+        new(new LeaseRequest("mymaster", world.Instance(port)!.RunId, 1, world.Now, world.Instance(port)!.Address, IsDirect: true) { Epoch = epoch, Establishes = establishes });
+}
