@@ -12,6 +12,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     private SharedConnection? _shared;
     private SharedIdentity? _sharedIdentity;
     private long _reconnectAtMs = long.MinValue;
+    private MasterAddress? _failedMaster;
     private string? _refusal;
     private bool _isResubscribing;
     private bool _isAtReplica;
@@ -45,9 +46,12 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     public bool HasWrites => _writtenOn is not null;
 
     /// <summary>Why the master has just turned the client's connection away.</summary>
-    public string? Refusal => Loop.NowMs < _reconnectAtMs ? _refusal : null;
+    public string? Refusal => IsPausing ? _refusal : null;
 
     private RouterLoop Loop => shard.Loop;
+
+    /// <summary>The pause after a failed attempt to connect does not hold for the next master.</summary>
+    private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
     /// <summary>Whether requests in flight, the client's or those that repeat its state, keep the next one from being sent. Their replies end that.</summary>
     public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
@@ -81,7 +85,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     {
         if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
             return;
-        if (Loop.NowMs < _reconnectAtMs)
+        if (IsPausing)
         {
             Loop.ReviewAtTick(client);
             return;
@@ -163,7 +167,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
         _refusal = connection.Refusal;
         HasFailed = !connection.WasReady && connection.RetiredUntilMs is null;
         if (HasFailed)
-            _reconnectAtMs = Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs);
+            (_failedMaster, _reconnectAtMs) = (connection.Address, Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs));
         if (connection.WasReady)
             _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
         client.Lanes.OnEnded(connection);

@@ -54,6 +54,17 @@ public sealed class LostMasterTests() : RouterTest(shards: 1)
     }
 
     [Fact]
+    public void A_client_that_has_just_failed_to_reach_the_dead_master_does_not_pause_before_the_next_one()
+    {
+        Client.Ask("PING");
+        World.Master.Kill();
+        World.Settle();
+        Client.Send("INCR k");
+
+        Assert.Equal(["INCR k"], World.Replace(passMs: 0).Requests);
+    }
+
+    [Fact]
     public void A_request_that_has_waited_too_long_is_not_executed_later()
     {
         World.Master.Kill();

@@ -89,14 +89,14 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     }
 
     /// <summary>A shard gets another master, without data. The former one stays as it is. Returns the new one.</summary>
-    public TestMaster Replace(int shard = 0, bool? isTrusted = null, Action<TestMaster>? prepare = null)
+    public TestMaster Replace(int shard = 0, bool? isTrusted = null, Action<TestMaster>? prepare = null, long passMs = 100)
     {
         var next = _masters[shard] = AddNode(_masters[shard].Shard, isTrusted ?? _isTrusted);
         TellMasters();
         _setup.ForEach(line => next.Ask(line));
         prepare?.Invoke(next);
         TellRouter();
-        Pass(100);
+        Pass(passMs);
         return next;
     }
 
