@@ -14,6 +14,9 @@ internal sealed class FailoverTrials : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
+    /// <summary>A node that has just been started warms up for more than a second, on the processors that the next failover needs.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
+
     private readonly FailoverOptions _options;
     private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-failover-").FullName;
     private readonly IPEndPoint _sentinel;
@@ -92,7 +95,7 @@ internal sealed class FailoverTrials : IDisposable
     private (double GapMs, string Phases) Replace(FailoverKind kind, RouterWriter writer)
     {
         Await("both replicas", () => ReplicasOnline() == 2);
-        Thread.Sleep(500);
+        Thread.Sleep(Settling);
         var old = Question.MasterBy(_sentinel)!;
         writer.TakeLongestGap();
         var seen = Timelines().Count;
@@ -102,7 +105,9 @@ internal sealed class FailoverTrials : IDisposable
         switch (kind)
         {
             case FailoverKind.Kill:
-                Signal(process, "KILL");
+                // Not by the kill program, whose start and end would fall into the failover.
+                using (var master = Process.GetProcessById(process))
+                    master.Kill();
                 break;
             case FailoverKind.Stop:
                 Signal(process, "STOP");
@@ -118,10 +123,16 @@ internal sealed class FailoverTrials : IDisposable
                 break;
         }
 
+        // Looking for the timeline takes a processor, too.
+        Thread.Sleep(200);
         Await("the timeline", () => TimelineAfter(seen) is not null);
         var written = writer.Written;
         Await("a write", () => writer.Written > written);
         var gap = writer.TakeLongestGap().TotalMilliseconds;
+
+        // Sentinels take a silence of up to three times down-after for a late answer, and after three of those in a minute they wait longer in every further trial.
+        if (kind is FailoverKind.Stop or FailoverKind.Cut)
+            Thread.Sleep(TimeSpan.FromMilliseconds(2.5 * gap));
         if (kind == FailoverKind.Kill)
             _processes.Add(Start(new ProcessStartInfo(_options.AkkaKvProgram, ["node", Directory.GetFiles(_directory, $"*-{old.Port}.conf").Single(), .. _options.Sets])));
         else if (kind == FailoverKind.Stop)
