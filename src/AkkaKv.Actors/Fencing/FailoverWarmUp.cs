@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
@@ -29,6 +30,7 @@ internal static class FailoverWarmUp
     }
 
     /// <summary>The first error of a socket compiles and fills the runtime's tables of error codes, of which each of two assemblies has a copy.</summary>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "The socket is never connected, and a simulation has no warm-up.")]
     private static void FailOnSocket()
     {
         try
