@@ -211,7 +211,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         if (_held is not { IsWaiting: true } held)
             return;
-        if (!IsClosed && !_turn!.MayAnswerLate())
+        if (!IsClosed && !_turn!.MayAnswerLate() && !TryFailHeldWithoutLease(held))
             Close();
         var then = held.End();
         if (IsClosed)
@@ -237,6 +237,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         else
             FinishBatch();
     }
+
+    /// <summary>The lease has ended while replies waited for the disk. After a disconnect a library would repeat the batch, so a finished one that must not run twice gets errors.</summary>
+    private bool TryFailHeldWithoutLease(HeldReplies held) =>
+        Session is { Effects: RequestEffects.Unrepeatable, IsSubscribed: false, Output.Length: 0 }
+        && held.Then == HeldReplies.Next.Receive
+        && held.TryReplaceBy("UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer");
 
     /// <summary>On the keyspace's turn: the session ends.</summary>
     public void End(KeyspaceTurn turn)
