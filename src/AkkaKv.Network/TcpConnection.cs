@@ -207,6 +207,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return true;
     }
 
+    /// <summary>The output of an <see cref="Enqueue"/> that returned true. Its caller may change it until it calls <see cref="SendLoop"/>.</summary>
+    protected OutputBuffer Enqueued => _sending;
+
     /// <summary>What this connection's buffers hold is counted there from now on.</summary>
     public void CountMemoryIn(TrafficCounters other)
     {

@@ -86,7 +86,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
         var isAfterWrite = Commits.HasWrittenSince(_placeAtBegin);
         foreach (var connection in _withOutput)
         {
-            if (MayAnswer())
+            if (connection.MayAnswer(this))
                 connection.SendOutput(isAfterWrite, isAboutData: true);
             else
                 connection.Close();

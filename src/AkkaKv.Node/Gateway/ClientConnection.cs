@@ -158,7 +158,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>Sends the replies that waited for the end of the round. The lease may have ended during another client's command; see <see cref="KeyspaceTurn.MayAnswer"/>.</summary>
     public void SendDeferred(bool needsLease)
     {
-        if (needsLease && !_turn!.MayAnswerLate())
+        if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
             Close();
         if (!IsClosed)
             SendLoop();
@@ -178,7 +178,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
             return;
-        if (Session.IsSubscribed || !held.TryReplaceBy(error))
+        if (Session.IsSubscribed || !UnknownOutcomePolicy.TryReplace(held.Output, error))
             DropHeld();
     }
 
@@ -211,7 +211,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         if (_held is not { IsWaiting: true } held)
             return;
-        if (!IsClosed && !_turn!.MayAnswerLate() && !TryFailHeldWithoutLease(held))
+        if (!IsClosed && !_turn!.MayAnswerLate() && !(TryFailWithoutLease(held.Output) && TryFailWithoutLease(Session.Output)))
             Close();
         var then = held.End();
         if (IsClosed)
@@ -238,11 +238,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             FinishBatch();
     }
 
-    /// <summary>The lease has ended while replies waited for the disk. After a disconnect a library would repeat the batch, so a finished one that must not run twice gets errors.</summary>
-    private bool TryFailHeldWithoutLease(HeldReplies held) =>
-        Session is { Effects: RequestEffects.Unrepeatable, IsSubscribed: false, Output.Length: 0 }
-        && held.Then == HeldReplies.Next.Receive
-        && held.TryReplaceBy("UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer");
+    /// <summary>Whether the session's output may leave. If the lease has ended since the turn's writes, that is only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
+    public bool MayAnswer(KeyspaceTurn turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
+
+    private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
 
     /// <summary>On the keyspace's turn: the session ends.</summary>
     public void End(KeyspaceTurn turn)
@@ -437,7 +436,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
                     if (HasPeerEnded)
                         turn.Engine.Closing.HangUp(session);
                     return;
-                case ExecutionResult.Close when turn.MayAnswer():
+                case ExecutionResult.Close when MayAnswer(turn):
                     SendAndClose(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
                     return;
                 case ExecutionResult.Close:
@@ -449,16 +448,16 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         // After the reply, a router's client may publish at another shard. That message must not overtake these.
         if (session.Router is not null && !_sendsAtEnd)
             turn.SendOutputs();
-        if (turn.MayAnswer())
+        if (MayAnswer(turn))
             EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
         else
             Close();
     }
 
-    /// <summary>The batch goes on later: its replies leave now. False if the lease has ended: nobody knows what became of the requests, and the lost connection says so, as in Redis.</summary>
+    /// <summary>The batch goes on later: its replies leave now. False if the connection was closed instead, because the lease has ended.</summary>
     private bool TryAnswerSoFar(KeyspaceTurn turn, long before)
     {
-        if (!turn.MayAnswer())
+        if (!MayAnswer(turn))
         {
             Close();
             return false;

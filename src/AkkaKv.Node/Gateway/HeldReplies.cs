@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
@@ -48,23 +47,5 @@ internal sealed class HeldReplies
     {
         Output.Clear();
         Then = Next.Close;
-    }
-
-    /// <summary>Puts an error in the place of each reply; false if that cannot be done, because there are messages among them that nobody asked for.</summary>
-    public bool TryReplaceBy(string error)
-    {
-        var count = 0;
-        var scanner = new ReplyScanner();
-        var bytes = Output.ToArray();
-        for (var position = 0; position < bytes.Length; count++)
-        {
-            if (bytes[position] == (byte)'>' || scanner.Scan(bytes, ref position) != ParseStatus.Ok)
-                return false;
-        }
-
-        Output.Clear();
-        for (var number = 0; number < count; number++)
-            Output.Write(Encoding.UTF8.GetBytes($"-{error}\r\n"));
-        return true;
     }
 }

@@ -1,16 +1,19 @@
+using System.Text;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Decides how a client learns that its writes may or may not have reached a majority: by an error, or by a disconnect.</summary>
+/// <summary>Decides how a client learns that its writes may or may not last: by an error, or by a disconnect.</summary>
 /// <remarks>
 /// Client libraries send their requests again after a disconnect, so a batch that must not run twice always gets errors. A repeatable batch is disconnected after EXEC or a blocking command, because
 /// job workers exit on such an error, and also when the connection is about to end.
 /// </remarks>
 internal static class UnknownOutcomePolicy
 {
+    private const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";
+
     /// <summary>Whether the client is disconnected instead of getting errors.</summary>
     /// <param name="session">The client.</param>
     /// <param name="requestCount">The number of requests in its batch.</param>
@@ -18,4 +21,26 @@ internal static class UnknownOutcomePolicy
     public static bool Disconnects(ClientSession session, int requestCount, bool endsAnyway) =>
         session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.IsAboutData));
+
+    /// <summary>Without a quorum: the lease ended between a batch's writes and its replies, which become errors. False if the client is to be disconnected instead.</summary>
+    public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
+        session is { Kind: SessionKind.Normal, Effects: RequestEffects.Unrepeatable, IsSubscribed: false, IsMonitor: false } && TryReplace(replies, LeaseEnded);
+
+    /// <summary>Puts an error in the place of each reply; false if that cannot be done, because there are messages among them that nobody asked for.</summary>
+    public static bool TryReplace(OutputBuffer replies, string error)
+    {
+        var count = 0;
+        var scanner = new ReplyScanner();
+        var bytes = replies.ToArray();
+        for (var position = 0; position < bytes.Length; count++)
+        {
+            if (bytes[position] == (byte)'>' || scanner.Scan(bytes, ref position) != ParseStatus.Ok)
+                return false;
+        }
+
+        replies.Clear();
+        for (var number = 0; number < count; number++)
+            replies.Write(Encoding.UTF8.GetBytes($"-{error}\r\n"));
+        return true;
+    }
 }

@@ -5,6 +5,7 @@ using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Persistence.Aof;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.LifeCycle;
 using AkkaKv.Tests.Persistence.Aof;
@@ -16,6 +17,7 @@ namespace AkkaKv.Tests.Node;
 public sealed class RequestRoundTests : ITurns, IDisposable
 {
     private const long LeaseEndMs = 5_000;
+    private const string LeaseEnded = "-UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer\r\n";
 
     private readonly SteppedMachine _machine = new();
     private readonly TestNode _node = new();
@@ -86,6 +88,52 @@ public sealed class RequestRoundTests : ITurns, IDisposable
 
         Assert.Equal(["", "+PONG", "+PONG"], Replies);
         Assert.True(_clients[0].IsClosed);
+    }
+
+    [Theory]
+    [InlineData("MULTI\r\nINCR n\r\nEXEC", 1, 3, false)]
+    [InlineData("MULTI\r\nINCR n\r\nEXEC", 3, 3, false)]
+    [InlineData("INCR n\r\nBLPOP jobs 0", 1, 1, false)]
+    [InlineData("INCR n\r\nQUIT", 1, 2, true)]
+    [InlineData("SET key value", 1, 0, true)]
+    public void Only_a_batch_that_may_be_repeated_is_disconnected_without_errors_when_the_lease_ends(string batch, int endsInTurn, int errors, bool isClosed)
+    {
+        Arrive(batch, "PING", "PING");
+        _inTurn = turn => _machine.MonotonicMs += turn == endsInTurn ? LeaseEndMs : 0;
+        RunPosted();
+
+        Assert.Equal((string.Concat(Enumerable.Repeat(LeaseEnded, errors)), isClosed), (_clients[0].Sent, _clients[0].IsClosed));
+    }
+
+    [Fact]
+    public void A_batch_that_must_not_be_repeated_gets_an_error_for_a_pop_that_is_served_without_a_lease()
+    {
+        Arrive("INCR n\r\nBLPOP jobs 0");
+        RunPosted();
+        _machine.MonotonicMs += LeaseEndMs;
+        Arrive("RPUSH jobs first");
+        RunPosted();
+
+        Assert.Equal((":1\r\n" + LeaseEnded, false), (_clients[0].Sent, _clients[0].IsClosed));
+    }
+
+    [Fact]
+    public void A_transaction_gets_errors_if_the_lease_ends_while_its_replies_wait_for_the_disk()
+    {
+        var stream = new AofStream(_machine.Machine, new FailingFile(), FsyncPolicy.Always, () => { });
+        _turn.Commits.Use(stream);
+        stream.Append("incr"u8, 0);
+        stream.EndOfCommand();
+        stream.EndTurn();
+        Arrive("MULTI\r\nINCR n\r\nEXEC");
+        RunPosted();
+        Assert.Equal("", _clients[0].Sent);
+
+        _machine.MonotonicMs += LeaseEndMs;
+        _machine.Drain("aof-writer");
+        _turn.Commits.Look();
+
+        Assert.Equal((LeaseEnded + LeaseEnded + LeaseEnded, false), (_clients[0].Sent, _clients[0].IsClosed));
     }
 
     [Fact]
