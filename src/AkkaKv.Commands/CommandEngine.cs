@@ -225,6 +225,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Requests that the new master executes in this server's place.</summary>
     internal LateRequests LateRequests { get; }
 
+    /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
+    public long CommandEndedAtNanoseconds => _runner.EndedAtNanoseconds;
+
     internal CommandRow ExecRow { get; }
 
     internal CommandRow PingRow { get; }

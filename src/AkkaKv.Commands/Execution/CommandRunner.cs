@@ -49,6 +49,9 @@ internal sealed class CommandRunner
     /// <summary>How long the last request ran, with its transaction or script.</summary>
     public long ElapsedMs => _lastNanoseconds / 1_000_000;
 
+    /// <summary>When the last request's command ended, by <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if none ran.</summary>
+    public long EndedAtNanoseconds => _endedAt;
+
     /// <summary>A request comes; if it <paramref name="follows"/> directly, its time begins where that of the last command before it ended.</summary>
     public void Begin(bool follows)
     {

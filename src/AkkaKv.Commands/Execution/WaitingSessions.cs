@@ -294,6 +294,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
                 || (session.Blocked is BlockedByMigration && migrationEnded)
                 || (session.Blocked is BlockedByMove && slotsDecided)),
         ];
+        long begunAt = engine.Server.TimestampNanoseconds;
         foreach (ClientSession session in heldBack)
         {
             if (session.Blocked is not HeldBack request)
@@ -303,7 +304,8 @@ internal sealed class WaitingSessions(CommandEngine engine)
             }
 
             Remove(session);
-            switch (ExecuteHeldBack(session, request, nowMs))
+            long elapsedMs = (engine.Server.TimestampNanoseconds - begunAt) / 1_000_000;
+            switch (ExecuteHeldBack(session, request, nowMs + elapsedMs))
             {
                 case ExecutionResult.Continue:
                     _ready.Enqueue(session);

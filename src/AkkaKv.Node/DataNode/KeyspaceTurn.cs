@@ -9,10 +9,13 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>What the keyspace actor lends to the work it executes; to be used only while that work runs.</summary>
 internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence, Machine machine)
 {
+    private const long TimeAgeMaxNanoseconds = 1_000_000;
+
     private readonly List<ClientConnection> _withOutput = [];
     private readonly IClock _clock = machine.Clock;
     private readonly TurnClock _duration = new(engine, machine.Clock, machine.Process);
     private ClockComparison _comparison;
+    private long _timeReadAtNanoseconds;
     private long _changesAtBegin;
     private long _placeAtBegin;
 
@@ -38,12 +41,24 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     public void Begin()
     {
         IsUnderWay = true;
-        _duration.Begin();
+        ReadTime(_duration.Begin());
+        _changesAtBegin = Engine.Propagation.Changes;
+        _placeAtBegin = Commits.Place;
+    }
+
+    /// <summary>Between two requests of a batch: brings <see cref="NowMs"/> up to date after slow commands. Otherwise a lock with a short TTL could expire before it is taken.</summary>
+    public void RefreshTime()
+    {
+        if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)
+            ReadTime(Engine.CommandEndedAtNanoseconds);
+    }
+
+    private void ReadTime(long nanoseconds)
+    {
+        _timeReadAtNanoseconds = nanoseconds;
         NowMs = _clock.UnixMs();
         if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
             Engine.Housekeeping.ClockWasSet(change);
-        _changesAtBegin = Engine.Propagation.Changes;
-        _placeAtBegin = Commits.Place;
     }
 
     /// <summary>

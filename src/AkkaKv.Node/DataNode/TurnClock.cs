@@ -12,11 +12,11 @@ internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess pro
     private long _begunAt;
     private long _processorTime;
 
-    /// <summary>A turn begins.</summary>
-    public void Begin()
+    /// <summary>A turn begins; returns the clock's nanoseconds.</summary>
+    public long Begin()
     {
         _processorTime = engine.Settings.LatencyMonitorThresholdMs > 0 ? process.ThreadProcessorNanoseconds : 0;
-        _begunAt = clock.Nanoseconds;
+        return _begunAt = clock.Nanoseconds;
     }
 
     /// <summary>It ends, on the thread on which it began.</summary>

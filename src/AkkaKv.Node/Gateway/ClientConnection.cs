@@ -419,6 +419,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             if (NextRequest == lookAheadAt)
                 lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
             var follows = NextRequest > first;
+            if (follows)
+                turn.RefreshTime();
             var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
             if (Large is { IsTaken: true })
                 DropLarge();

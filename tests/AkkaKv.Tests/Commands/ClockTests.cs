@@ -12,6 +12,18 @@ public sealed class ClockTests : IDisposable
 
     public void Dispose() => _node.Dispose();
 
+    [Fact]
+    public void A_TTL_that_a_pause_held_back_behind_a_slow_command_counts_from_the_end_of_that_command()
+    {
+        _node.Line("CLIENT PAUSE 1000 WRITE");
+        _node.Connect().DoMany("SET", "slow", "1");
+        _node.Connect().DoMany("SET", "lock", "id", "PX", "200");
+        _node.Server.NanosecondsPerLook = 100_000_000;
+        _node.Advance(1000);
+
+        Assert.True(_node.Do("PTTL", "lock").Integer >= 400);
+    }
+
     private void SetClock(int byMs)
     {
         _node.NowMs += byMs;

@@ -137,6 +137,20 @@ public sealed class RequestRoundTests : ITurns, IDisposable
     }
 
     [Fact]
+    public void A_TTL_behind_a_slow_command_of_the_same_batch_counts_from_the_end_of_that_command()
+    {
+        Arrive("PING\r\nSET lock id PX 200\r\nPEXPIRETIME lock");
+        _inTurn = _ =>
+        {
+            _machine.MonotonicMs += 400;
+            _node.Server.TimestampNanoseconds = _machine.Nanoseconds;
+        };
+        RunPosted();
+
+        Assert.Equal([$"+PONG\r\n+OK\r\n:{_machine.MonotonicMs + 200}"], Replies);
+    }
+
+    [Fact]
     public void A_client_that_is_killed_later_in_its_round_gets_its_reply()
     {
         Arrive("INCR n", "CLIENT KILL TYPE normal");
