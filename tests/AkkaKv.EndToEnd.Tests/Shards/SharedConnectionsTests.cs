@@ -13,17 +13,19 @@ public sealed class SharedConnectionsTests(SharedShards shared)
     [Fact]
     public async Task Who_reads_does_not_wait_for_the_writes_of_others()
     {
-        // The key b is of the first shard, whose master executes no writes for a while.
         using RespConnection reader = await OpenSharingAsync("b");
         using RespConnection writer = await OpenSharingAsync("b");
-        int master = await shared.MasterPortAsync("shard1");
+
+        // Other tests leave any type at this key, and move its slot.
+        Assert.Equal("OK", (await writer.CallAsync("SET", "b", "1")).Text);
+        int master = await MasterOfAsync("b");
         Assert.Equal("OK", (await RespConnection.OnceAsync(master, "CLIENT", "PAUSE", "60000", "WRITE")).Text);
         try
         {
             await writer.SendAsync("SET", "b", "2");
             long from = System.Diagnostics.Stopwatch.GetTimestamp();
             for (int i = 0; i < 3; i++)
-                Assert.False((await reader.CallAsync("GET", "b")).IsError);
+                Assert.Equal("1", (await reader.CallAsync("GET", "b")).Text);
             Assert.True(System.Diagnostics.Stopwatch.GetElapsedTime(from) < TimeSpan.FromSeconds(20));
         }
         finally
@@ -142,5 +144,17 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         for (int i = 0; i < Requests; i++)
             Assert.False((await client.CallAsync("EXISTS", key)).IsError);
         return client;
+    }
+
+    private async Task<int> MasterOfAsync(string key)
+    {
+        for (int shard = 1; shard <= SharedShards.Count; shard++)
+        {
+            int master = await shared.MasterPortAsync($"shard{shard}");
+            if (!(await RespConnection.OnceAsync(master, "EXISTS", key)).IsError)
+                return master;
+        }
+
+        throw new InvalidOperationException($"No master serves {key}.");
     }
 }
