@@ -20,4 +20,22 @@ public enum DataType : byte
 
     /// <summary>An append-only log of entries with ids.</summary>
     Stream = 5,
+
+    /// <summary>A JSON document.</summary>
+    Json = 6,
+
+    /// <summary>A scalable Bloom filter.</summary>
+    Bloom = 7,
+
+    /// <summary>A cuckoo filter.</summary>
+    Cuckoo = 8,
+
+    /// <summary>A count-min sketch.</summary>
+    CountMin = 9,
+
+    /// <summary>The most frequent items of a stream of items.</summary>
+    TopK = 10,
+
+    /// <summary>A t-digest, which estimates quantiles.</summary>
+    TDigest = 11,
 }

@@ -69,6 +69,24 @@ public enum AclCategories
 
     /// <summary>Scripts and functions.</summary>
     Scripting = 1 << 20,
+
+    /// <summary>JSON documents.</summary>
+    Json = 1 << 21,
+
+    /// <summary>Bloom filters.</summary>
+    Bloom = 1 << 22,
+
+    /// <summary>Cuckoo filters.</summary>
+    Cuckoo = 1 << 23,
+
+    /// <summary>Count-min sketches.</summary>
+    Cms = 1 << 24,
+
+    /// <summary>Top-k lists.</summary>
+    TopK = 1 << 25,
+
+    /// <summary>T-digests.</summary>
+    TDigest = 1 << 26,
 }
 
 /// <summary>The names of categories, without the '@', in Redis's order.</summary>

@@ -53,4 +53,7 @@ public enum CommandGroup
 
     /// <summary>Bitmaps.</summary>
     Bitmap,
+
+    /// <summary>Types that Redis has as modules.</summary>
+    Module,
 }

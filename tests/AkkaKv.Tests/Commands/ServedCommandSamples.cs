@@ -61,5 +61,5 @@ internal sealed record CommandSample(string Row, string Request, ReplyShape Shap
 /// </summary>
 internal static class ServedCommandSamples
 {
-    public static readonly CommandSample[] All = [.. ValueSamples.All, .. StreamSamples.All, .. ServerSamples.All, .. ClusterSamples.All];
+    public static readonly CommandSample[] All = [.. ValueSamples.All, .. StreamSamples.All, .. ModuleSamples.All, .. ServerSamples.All, .. ClusterSamples.All];
 }

@@ -196,6 +196,12 @@ public sealed class ValueTypeTests : IDisposable
         DataType.Hash => $"HSET {key} field-{number} {number}",
         DataType.ZSet => $"ZADD {key} {number}.1 member-{number}",
         DataType.Stream => $"XADD {key} {number}-1 field {number}",
+        DataType.Json => number == 0 ? $"JSON.SET {key} $ {{}}" : $"JSON.SET {key} $.field{number} [{number},1.5,true]",
+        DataType.Bloom => $"BF.ADD {key} item-{number}",
+        DataType.Cuckoo => $"CF.ADD {key} item-{number}",
+        DataType.CountMin => number == 0 ? $"CMS.INITBYDIM {key} 2000 5" : $"CMS.INCRBY {key} item-{number} 3",
+        DataType.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
+        DataType.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
         _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
     };
 

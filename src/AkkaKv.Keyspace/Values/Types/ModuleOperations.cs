@@ -1,17 +1,23 @@
+using System.Text;
+
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>A type that Redis has as a module: RDB files hold its name and version, then fields that each say of which kind they are.</summary>
 /// <param name="moduleName">The nine characters by which files name the type, such as <c>ReJSON-RL</c>.</param>
-/// <param name="version">The version of the fields that are saved. Later versions are refused.</param>
+/// <param name="version">The version of the fields that are saved.</param>
 internal abstract class ModuleOperations(string moduleName, int version) : TypeOperations
 {
     private readonly ulong _id = ModuleId.Of(moduleName, version);
+    private readonly byte[] _name = Encoding.ASCII.GetBytes(moduleName);
 
     /// <summary>The name in files.</summary>
     public string ModuleName => ModuleId.NameOf(_id);
 
-    /// <summary>The latest version that <see cref="Load"/> knows.</summary>
-    public int Version => ModuleId.VersionOf(_id);
+    /// <summary>The latest version that <see cref="Load"/> knows. Later ones are refused.</summary>
+    public virtual int Version => ModuleId.VersionOf(_id);
+
+    /// <summary>TYPE answers the name in files.</summary>
+    public override ReadOnlySpan<byte> Name => _name;
 
     /// <summary>OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
@@ -19,6 +25,20 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>Adds a key, which is not there, with the value of these fields. It must take all of them.</summary>
     /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
     public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
+
+    public override ReadOnlySpan<byte> EncodingOf(Entry entry) => "raw"u8;
+
+    public override bool HoldsNothing(Database database, Entry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, Entry entry) => false;
+
+    internal override bool IsExpanded(Entry entry) => false;
+
+    internal override void Expand(Database database, Entry entry)
+    {
+    }
+
+    internal override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
 
     internal sealed override byte RdbTypeOf(Entry entry) => RdbValueType.Module;
 

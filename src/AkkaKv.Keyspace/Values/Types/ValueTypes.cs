@@ -1,10 +1,16 @@
 using System.Diagnostics;
+using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Keyspace.Values.CountMinSketches;
+using AkkaKv.Keyspace.Values.CuckooFilters;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Strings;
+using AkkaKv.Keyspace.Values.TDigests;
+using AkkaKv.Keyspace.Values.TopK;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
@@ -20,6 +26,12 @@ public static class ValueTypes
         new SortedSetOperations(),
         new HashOperations(),
         new StreamOperations(),
+        new JsonOperations(),
+        new BloomOperations(),
+        new CuckooOperations(),
+        new CountMinOperations(),
+        new TopKOperations(),
+        new TDigestOperations(),
     ]);
 
     // Cast once, so that a command on a large value pays for no cast.

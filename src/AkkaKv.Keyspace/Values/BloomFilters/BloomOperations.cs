@@ -1,0 +1,15 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.BloomFilters;
+
+/// <summary>The operations of Bloom filters.</summary>
+internal sealed class BloomOperations() : ModuleOperations("MBbloom--", version: 4)
+{
+    public override DataType Type => DataType.Bloom;
+
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+
+    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+}

@@ -1,0 +1,7 @@
+namespace AkkaKv.Tests.Commands.Samples;
+
+/// <summary>Samples of the commands on Bloom filters.</summary>
+internal static class BloomSamples
+{
+    public static readonly CommandSample[] All = [];
+}
