@@ -1,15 +1,86 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The operations of JSON documents.</summary>
-internal sealed class JsonOperations() : ModuleOperations("ReJSON-RL", version: 3)
+/// <summary>The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).</summary>
+internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", TextVersion), IStructureOperations
 {
+    private const int TextAndIndexVersion = 2;
+    private const int TextVersion = 3;
+    private const int CborVersion = 4;
+
+    // Files are loaded and saved on several threads.
+    [ThreadStatic]
+    private static JsonParser? _parser;
+
+    [ThreadStatic]
+    private static JsonWriter? _writer;
+
     public override DataType Type => DataType.Json;
 
-    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+    public override int Version => CborVersion;
 
-    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        if (fields.Version < TextAndIndexVersion)
+            throw new InvalidDataException($"version {fields.Version} is too old; load and save the file with Redis 8 first");
+        var content = fields.TakeMemory();
 
-    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+        // An early release named a search index here, which no later one uses.
+        if (fields.Version == TextAndIndexVersion && fields.TakeNumber() > 0)
+        {
+            fields.TakeString();
+            fields.TakeString();
+        }
+
+        var parser = _parser ??= new JsonParser();
+        try
+        {
+            var isRead = fields.Version == CborVersion ? parser.TryParseCbor(content, out var value, out var error) : parser.TryParse(content.Span, out value, out error);
+            database.CreateJson(key, isRead ? value : throw new InvalidDataException(error));
+        }
+        finally
+        {
+            parser.Reset();
+        }
+    }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => new JsonBlocks(heap, JsonRoot.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        JsonRoot.Of(copy)->Bytes = 0;
+        *copy.ValueAddress = JsonTag.Vacant;
+        new JsonBlocks(heap, JsonRoot.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
+    }
+
+    public long CostOf(EntryBlock entry) => JsonRoot.Of(entry)->Bytes;
+
+    public TableRoot* TableOf(EntryBlock entry) => null;
+
+    public TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        var writer = WriteText(entry);
+        digest.Mix(writer.Written);
+        writer.Reset();
+    }
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+    {
+        var writer = WriteText(entry);
+        fields.String(writer.Written);
+        writer.Reset();
+    }
+
+    private static JsonWriter WriteText(Entry entry)
+    {
+        var writer = _writer ??= new JsonWriter();
+        writer.Reset();
+        writer.Write(JsonAccess.RootOf(entry));
+        return writer.IsTooLong ? throw new InvalidOperationException("A JSON document is larger than its limit, and cannot be saved.") : writer;
+    }
 }

@@ -1,0 +1,42 @@
+using System.Diagnostics;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The ways to a JSON document in a database.</summary>
+public static unsafe class JsonAccess
+{
+    /// <summary>The top value of an entry's document.</summary>
+    public static JsonValue ReadJson(this Database database, Entry entry) => RootOf(entry);
+
+    /// <summary>Changes the document of an entry of the database.</summary>
+    public static JsonEditor EditJson(this Database database, Entry entry) => new(database.PlaceOf(entry));
+
+    /// <summary>Adds a key, which must not be there, with a copy of a value from a <see cref="JsonParser"/>.</summary>
+    public static void CreateJson(this Database database, ReadOnlySpan<byte> key, JsonValue value)
+    {
+        if (value.Packed.Length <= JsonTag.PackedMax)
+        {
+            database.Create(key, DataType.Json, ValueLayout.Packed, value.Packed);
+            return;
+        }
+
+        var root = new JsonRoot { TextSize = value.TextSize };
+        var blocks = new JsonBlocks(database.Contents.Heap, &root);
+        blocks.Store(root.Cell, value);
+        try
+        {
+            database.Create(key, DataType.Json, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(JsonRoot)));
+        }
+        catch (OutOfMemoryException) when (!database.Find(key).Exists)
+        {
+            blocks.Free(root.Cell);
+            throw;
+        }
+    }
+
+    internal static JsonValue RootOf(Entry entry)
+    {
+        Debug.Assert(entry.Type == DataType.Json);
+        return new JsonValue(entry.Block.ValueAddress);
+    }
+}

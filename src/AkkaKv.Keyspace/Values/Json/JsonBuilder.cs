@@ -1,0 +1,162 @@
+using System.Numerics;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>Writes packed values, one after the other, that stay valid until <see cref="Reset"/>. A member is written as its name and then its value.</summary>
+internal sealed unsafe class JsonBuilder
+{
+    private readonly ScratchBuffer _bytes = new();
+    private readonly ScratchBuffer _names = new();
+
+    /// <summary>Bytes of the value in progress.</summary>
+    public int Length => _bytes.Length;
+
+    public void Reset()
+    {
+        _bytes.Reset();
+        _names.Reset();
+    }
+
+    /// <summary>Ends the value in progress.</summary>
+    public JsonValue Finish() => new(_bytes.Seal());
+
+    /// <summary>Drops the value in progress.</summary>
+    public void Abandon() => _bytes.Length = 0;
+
+    public void Null() => *_bytes.Take(1) = JsonTag.Null;
+
+    public void Boolean(bool value) => *_bytes.Take(1) = value ? JsonTag.True : JsonTag.False;
+
+    public void Integer(long value)
+    {
+        if ((ulong)value <= JsonTag.SmallIntegerMax)
+            *_bytes.Take(1) = (byte)(JsonTag.SmallInteger + value);
+        else if (value == (short)value)
+            Number(JsonTag.Int16, (short)value);
+        else if (value == (int)value)
+            Number(JsonTag.Int32, (int)value);
+        else
+            Number(JsonTag.Int64, value);
+    }
+
+    public void Integer(ulong value)
+    {
+        if (value <= long.MaxValue)
+            Integer((long)value);
+        else
+            Number(JsonTag.UInt64, value);
+    }
+
+    public void Float(double value)
+    {
+        if (!double.IsFinite(value))
+            throw new ArgumentOutOfRangeException(nameof(value), "JSON has only finite numbers.");
+        if ((float)value == value)
+            Number(JsonTag.Float32, (float)value);
+        else
+            Number(JsonTag.Float64, value);
+    }
+
+    /// <summary>A float that is <paramref name="digits"/> divided by ten to the power of <paramref name="scale"/>.</summary>
+    public void Decimal(int digits, int scale) => Number(JsonTag.Decimal + scale, digits);
+
+    public void String(ReadOnlySpan<byte> text)
+    {
+        var head = _bytes.Take(JsonTag.StringHeadSize(text.Length) + text.Length);
+        text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, text.Length), text.Length));
+    }
+
+    /// <summary>Begins a string whose length is not known yet, or a container. The result goes to the call that ends it.</summary>
+    public int Begin()
+    {
+        _bytes.Take(JsonTag.NarrowHeadSize);
+        return _bytes.Length;
+    }
+
+    /// <summary>Adds to a string that was begun.</summary>
+    public void Append(ReadOnlySpan<byte> text) => _bytes.Append(text);
+
+    public void EndString(int start) => JsonTag.WriteStringHead(ResizeHead(start, JsonTag.StringHeadSize(Length - start), out var length), length);
+
+    public void EndArray(int start) => EndContainer(start, JsonTag.Array);
+
+    /// <summary>Ends an object. Of members with one name, the first keeps its place and gets the value of the last, as in Redis.</summary>
+    public void EndObject(int start, int members)
+    {
+        if (members > 1)
+            MergeRepeatedNames(start, members);
+        EndContainer(start, JsonTag.Object);
+    }
+
+    private void Number<T>(int tag, T number)
+        where T : unmanaged => JsonTag.Write(_bytes.Take(1 + sizeof(T)), tag, number);
+
+    private void EndContainer(int start, byte tag)
+    {
+        if (Length - start <= ushort.MaxValue)
+            JsonTag.Write(ResizeHead(start, JsonTag.NarrowHeadSize, out var length), tag, (ushort)length);
+        else
+            JsonTag.Write(ResizeHead(start, JsonTag.WideHeadSize, out var length), tag | JsonTag.Wide, length);
+    }
+
+    /// <summary>Moves the content from <paramref name="start"/> on, so that a head of this size fits in front of it. Returns the head.</summary>
+    private byte* ResizeHead(int start, int headSize, out int length)
+    {
+        length = Length - start;
+        var shift = headSize - JsonTag.NarrowHeadSize;
+        if (shift != 0)
+        {
+            _bytes.Take(shift);
+            Buffer.MemoryCopy(_bytes.Start + start, _bytes.Start + start + shift, length, length);
+        }
+
+        return _bytes.Start + start - JsonTag.NarrowHeadSize;
+    }
+
+    private void MergeRepeatedNames(int start, int members)
+    {
+        var slots = (int)BitOperations.RoundUpToPowerOf2((uint)(members + (members / 2)));
+        var names = new Span<NameSlot>(_names.Reserve(checked(slots * sizeof(NameSlot))), slots);
+        names.Clear();
+        var end = Length;
+        var distinct = 0;
+        for (var name = start; name < end; name = Behind(Behind(name)))
+        {
+            ref var slot = ref SlotOf(names, name);
+            distinct += slot.FirstName == 0 ? 1 : 0;
+            slot = new NameSlot(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
+        }
+
+        if (distinct == members)
+            return;
+
+        // The merged members are written behind the object, and then moved over it.
+        _bytes.Reserve(end - start);
+        for (var name = start; name < end; name = Behind(Behind(name)))
+        {
+            var slot = SlotOf(names, name);
+            if (slot.FirstName != name)
+                continue;
+            _bytes.Append(new JsonValue(_bytes.Start + name).Packed);
+            _bytes.Append(new JsonValue(_bytes.Start + slot.LastValue).Packed);
+        }
+
+        Buffer.MemoryCopy(_bytes.Start + end, _bytes.Start + start, Length - end, Length - end);
+        _bytes.Length -= end - start;
+    }
+
+    private ref NameSlot SlotOf(Span<NameSlot> names, int name)
+    {
+        var text = JsonTag.TextOf(_bytes.Start + name);
+        var mask = names.Length - 1;
+        var slot = (int)JsonTable.NameHasher.Hash(text) & mask;
+        while (names[slot].FirstName != 0 && !JsonTag.TextOf(_bytes.Start + names[slot].FirstName).SequenceEqual(text))
+            slot = (slot + 1) & mask;
+        return ref names[slot];
+    }
+
+    private int Behind(int value) => value + JsonTag.SizeOf(_bytes.Start + value);
+
+    /// <summary>Offsets in the value in progress; 0 in an empty slot.</summary>
+    private readonly record struct NameSlot(int FirstName, int LastValue);
+}

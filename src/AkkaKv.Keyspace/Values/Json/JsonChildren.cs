@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>An element of an array or a member of an object.</summary>
+public readonly unsafe struct JsonChild
+{
+    private readonly byte* _name;
+
+    internal JsonChild(int position, byte* name, byte* value)
+    {
+        Position = position;
+        _name = name;
+        Value = new JsonValue(value);
+    }
+
+    /// <summary>One step of a location for <see cref="JsonEditor"/>. An element's is its index. Those of members ascend, but may have gaps.</summary>
+    public int Position { get; }
+
+    /// <summary>A member's name; empty for an element.</summary>
+    public ReadOnlySpan<byte> Name => _name == null ? default : NameValue.Text;
+
+    /// <summary>The value.</summary>
+    public JsonValue Value { get; }
+
+    internal JsonValue NameValue => new(_name);
+}
+
+/// <summary>Enumerates the children of a value.</summary>
+public unsafe struct JsonChildren
+{
+    private readonly byte* _end;
+    private readonly bool _isTable;
+    private readonly bool _hasNames;
+    private byte* _next;
+    private byte* _name;
+    private byte* _value;
+    private int _position;
+
+    internal JsonChildren(byte* parent)
+    {
+        _position = -1;
+        if (JsonTag.IsPackedContainer(parent))
+        {
+            _hasNames = (*parent & ~JsonTag.Wide) == JsonTag.Object;
+            _next = parent + JsonTag.HeadSizeOf(parent);
+            _end = parent + JsonTag.SizeOf(parent);
+        }
+        else if (JsonTag.IsTable(parent))
+        {
+            var table = JsonTable.Of(parent);
+            _isTable = true;
+            _hasNames = table->HasNames;
+            _next = JsonTable.Row(table, 0);
+            _end = JsonTable.Row(table, table->Rows);
+        }
+    }
+
+    /// <summary>The child that <see cref="MoveNext"/> has reached.</summary>
+    public readonly JsonChild Current => new(_position, _name, _value);
+
+    /// <summary>Goes to the next child; false if there is none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool MoveNext()
+    {
+        while (_next < _end)
+        {
+            _position++;
+            if (_hasNames)
+                _name = Take();
+            _value = Take();
+            if (*_value != JsonTag.Vacant)
+                return true;
+        }
+
+        return false;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private byte* Take()
+    {
+        var taken = _next;
+        _next += _isTable ? JsonTag.CellSize : JsonTag.SizeOf(taken);
+        return taken;
+    }
+}

@@ -1,0 +1,304 @@
+using System.Diagnostics;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>Changes a document in place. The caller checks <see cref="JsonLimits"/> first. Valid until a key of the database is added or removed.</summary>
+/// <remarks>
+/// A <i>location</i> is the <see cref="JsonChild.Position"/> of each step from the top value. An edit invalidates every <see cref="JsonValue"/> of the document, and
+/// the locations below the one that it was given; all others stay valid. New values must come from a <see cref="JsonParser"/>.
+/// </remarks>
+public readonly unsafe struct JsonEditor
+{
+    private readonly ValuePlace _place;
+
+    internal JsonEditor(ValuePlace place)
+    {
+        _place = place;
+    }
+
+    /// <summary>The top value.</summary>
+    public JsonValue Root => new(_place.Address);
+
+    private bool IsStructured => _place.Block.IsStructured;
+
+    private JsonBlocks Blocks => new(_place.Heap, JsonRoot.Of(_place.Block));
+
+    /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by so much. This does not visit the document, except at the very limit.</summary>
+    public bool HasRoomFor(long textSize)
+    {
+        if (IsStructured)
+            return JsonRoot.Of(_place.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
+        const long PackedTextSizeMax = JsonTag.PackedMax * JsonMeasures.FloatTextSize;
+        return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
+    }
+
+    /// <summary>The value at a location.</summary>
+    public JsonValue At(ReadOnlySpan<int> location) => new(JsonTarget.Find(_place.Block, location).Value);
+
+    /// <summary>Replaces the value at a location; the whole document if that is empty.</summary>
+    public void Replace(ReadOnlySpan<int> location, JsonValue value)
+    {
+        _place.BeginChange();
+        if (location.IsEmpty)
+        {
+            ReplaceDocument(value);
+            return;
+        }
+
+        var packed = value.Packed;
+        var target = JsonTarget.Find(_place.Block, location);
+        while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonTag.SizeOf(target.Value)))
+            target = Unpack(target, location);
+
+        var textGrowth = IsStructured ? value.TextSize - new JsonValue(target.Value).TextSize : 0;
+        if (target.Steps.IsEmpty)
+        {
+            var successor = stackalloc byte[JsonTag.CellSize];
+            Blocks.Store(successor, value);
+            Blocks.Replace(target.Cell, successor);
+        }
+        else
+        {
+            packed.CopyTo(new Span<byte>(Splice(target, 0, JsonTag.SizeOf(target.Value), packed.Length), packed.Length));
+        }
+
+        CountText(textGrowth);
+    }
+
+    /// <summary>Adds a member at the end of an object, which has none of that name.</summary>
+    public void AddMember(ReadOnlySpan<int> location, ReadOnlySpan<byte> name, JsonValue value)
+    {
+        Debug.Assert(!At(location).TryGetMember(name, out _, out _));
+        _place.BeginChange();
+        var packed = value.Packed;
+        var size = (long)JsonTag.StringHeadSize(name.Length) + name.Length + packed.Length;
+        var target = FindContainer(location, JsonKind.Object, size);
+        if (JsonTag.IsTable(target.Value))
+        {
+            var row = stackalloc byte[2 * JsonTag.CellSize];
+            var table = Blocks.MakeRoom(target.Cell, 1);
+            Blocks.StoreMember(row, name, value);
+            JsonTable.Append(table, row);
+        }
+        else
+        {
+            var text = JsonTag.WriteStringHead(Splice(target, JsonTag.SizeOf(target.Value), 0, (int)size), name.Length);
+            name.CopyTo(new Span<byte>(text, name.Length));
+            packed.CopyTo(new Span<byte>(text + name.Length, packed.Length));
+        }
+
+        if (IsStructured)
+            CountText(JsonMeasures.TextSizeOfName(name) + value.TextSize + 1);
+    }
+
+    /// <summary>Inserts values into an array before the element at <paramref name="index"/>, or at its end if that is its length.</summary>
+    public void Insert(ReadOnlySpan<int> location, int index, ReadOnlySpan<JsonValue> values)
+    {
+        _place.BeginChange();
+        var size = 0L;
+        foreach (var value in values)
+            size += value.Packed.Length;
+        var target = FindContainer(location, JsonKind.Array, size);
+        if (JsonTag.IsTable(target.Value))
+        {
+            JsonTableEdits.Insert(Blocks, target.Cell, index, values);
+        }
+        else
+        {
+            var room = new Span<byte>(Splice(target, (int)(JsonTarget.StartOf(target.Value, index) - target.Value), 0, (int)size), (int)size);
+            foreach (var value in values)
+            {
+                value.Packed.CopyTo(room);
+                room = room[value.Packed.Length..];
+            }
+        }
+
+        for (var added = 0; IsStructured && added < values.Length; added++)
+            CountText(values[added].TextSize + 1);
+    }
+
+    /// <summary>Removes consecutive elements of an array.</summary>
+    public void RemoveRange(ReadOnlySpan<int> location, int start, int count)
+    {
+        _place.BeginChange();
+        var target = FindContainer(location, JsonKind.Array, 0);
+        if (JsonTag.IsTable(target.Value))
+            CountText(-JsonTableEdits.RemoveRange(Blocks, target.Cell, start, count));
+        else
+            RemovePacked(target, start, count);
+    }
+
+    /// <summary>Removes elements or members, whose positions ascend strictly.</summary>
+    public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
+    {
+        _place.BeginChange();
+        var target = JsonTarget.Find(_place.Block, location);
+        if (JsonTag.IsTable(target.Value))
+        {
+            CountText(-JsonTableEdits.Remove(Blocks, target.Cell, positions));
+            return;
+        }
+
+        for (var end = positions.Length; end > 0;)
+        {
+            var first = end - 1;
+            while (first > 0 && positions[first - 1] == positions[first] - 1)
+                first--;
+            RemovePacked(JsonTarget.Find(_place.Block, location), positions[first], end - first);
+            end = first;
+        }
+    }
+
+    /// <summary>Appends valid UTF-8 to a string.</summary>
+    public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
+    {
+        _place.BeginChange();
+        var target = JsonTarget.Find(_place.Block, location);
+        ThrowIfNot(target, JsonKind.String);
+        var oldLength = JsonTag.TextOf(target.Value).Length;
+        var oldHeadSize = JsonTag.HeadSizeOf(target.Value);
+        var length = checked(oldLength + text.Length);
+        var headSize = JsonTag.StringHeadSize(length);
+        var growth = headSize - oldHeadSize + text.Length;
+
+        // A string that has a cell to itself may have any length.
+        while ((target.Cell == null || !target.Steps.IsEmpty) && !Fits(target, growth))
+            target = Unpack(target, location);
+
+        var head = Splice(target, oldHeadSize + oldLength, 0, growth) - oldLength - oldHeadSize;
+        if (headSize != oldHeadSize)
+            Buffer.MemoryCopy(head + oldHeadSize, head + headSize, oldLength, oldLength);
+        text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, length) + oldLength, text.Length));
+        CountText(JsonEscapes.EscapedLength(text));
+    }
+
+    private static bool Fits(in JsonTarget target, long growth) => JsonTag.SizeOf(target.Outer) + growth <= JsonTag.PackedMax;
+
+    private static void ThrowIfNot(in JsonTarget target, JsonKind kind)
+    {
+        if (new JsonValue(target.Value).Kind != kind)
+            throw new InvalidOperationException($"The value at this location is not of the kind {kind}.");
+    }
+
+    /// <summary>Finds a container, and makes sure that it is a table or has room for so many more bytes.</summary>
+    private JsonTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
+    {
+        var target = JsonTarget.Find(_place.Block, location);
+        ThrowIfNot(target, kind);
+        while (!JsonTag.IsTable(target.Value) && !Fits(target, growth))
+            target = Unpack(target, location);
+        return target;
+    }
+
+    /// <summary>Gives the outer value of a target a cell if it has none, or else makes it a table. Returns the target anew.</summary>
+    private JsonTarget Unpack(scoped in JsonTarget target, ReadOnlySpan<int> location)
+    {
+        if (target.Cell == null)
+        {
+            SetStructured(Root);
+        }
+        else
+        {
+            var successor = stackalloc byte[JsonTag.CellSize];
+            Blocks.StoreAsTable(successor, new JsonValue(target.Outer));
+            Blocks.Replace(target.Cell, successor);
+        }
+
+        return JsonTarget.Find(_place.Block, location);
+    }
+
+    private void RemovePacked(in JsonTarget target, int start, int count)
+    {
+        var from = JsonTarget.StartOf(target.Value, start);
+        var size = (int)(JsonTarget.StartOf(target.Value, start + count) - from);
+        var textSize = 0L;
+        if (IsStructured)
+        {
+            foreach (var child in new JsonValue(target.Value))
+                textSize += (uint)(child.Position - start) < (uint)count ? JsonMeasures.TextSizeOfChild(child, *target.Value == JsonTag.Object) : 0;
+        }
+
+        Splice(target, (int)(from - target.Value), size, 0);
+        CountText(-textSize);
+    }
+
+    /// <summary>
+    /// Exchanges bytes of a packed value for a gap of another size, which it returns. An <paramref name="offset"/> of 0 means the whole value, and any other its content.
+    /// </summary>
+    private byte* Splice(in JsonTarget target, int offset, int removed, int added)
+    {
+        var growth = added - removed;
+        if (growth == 0)
+            return target.Value + offset;
+
+        var size = JsonTag.SizeOf(target.Outer);
+        var start = (int)(target.Value - target.Outer) + offset;
+        var tail = size - start - removed;
+        var outer = growth > 0 ? Resize(target, size, size + growth) : target.Outer;
+        Buffer.MemoryCopy(outer + start + removed, outer + start + added, tail, tail);
+        var value = target.AdjustContainers(outer, growth);
+        if (offset > 0 && JsonTag.IsPackedContainer(value))
+            JsonTarget.Grow(value, growth);
+        return (growth > 0 ? outer : TryShrink(target, size + growth)) + start;
+    }
+
+    private byte* Resize(in JsonTarget target, int kept, int size)
+    {
+        if (target.Cell != null)
+            return Blocks.Resize(target.Cell, kept, size);
+        _place.Resize(size);
+        return _place.Address;
+    }
+
+    private byte* TryShrink(in JsonTarget target, int size)
+    {
+        try
+        {
+            return Resize(target, size, size);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The bytes have moved already, so the edit must finish in the block that it has.
+            if (target.Cell == null)
+                _place.Block.SetValueLength(size);
+            return target.Outer;
+        }
+    }
+
+    private void ReplaceDocument(JsonValue value)
+    {
+        var wasStructured = IsStructured;
+        var old = wasStructured ? *JsonRoot.Of(_place.Block) : default;
+        var packed = value.Packed;
+        if (packed.Length > JsonTag.PackedMax)
+            SetStructured(value);
+        else if (wasStructured)
+            _place.Convert(ValueLayout.Packed, packed);
+        else
+            packed.CopyTo(_place.Resize(packed.Length));
+        if (wasStructured)
+            new JsonBlocks(_place.Heap, &old).Free(old.Cell);
+    }
+
+    private void SetStructured(JsonValue value)
+    {
+        var root = new JsonRoot { TextSize = value.TextSize };
+        var blocks = new JsonBlocks(_place.Heap, &root);
+        blocks.Store(root.Cell, value);
+        try
+        {
+            _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(JsonRoot)));
+        }
+        catch (OutOfMemoryException)
+        {
+            blocks.Free(root.Cell);
+            throw;
+        }
+    }
+
+    private void CountText(long growth)
+    {
+        if (IsStructured)
+            JsonRoot.Of(_place.Block)->TextSize += growth;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Buffers;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The bytes that JSON text cannot have inside a string. As in Redis, nothing else is escaped on output.</summary>
+internal static class JsonEscapes
+{
+    /// <summary>Bytes of the longest escape, <c>\u001f</c>.</summary>
+    public const int LongestEscape = 6;
+
+    /// <summary>The quote, the backslash and the control characters.</summary>
+    public static readonly SearchValues<byte> Needed = SearchValues.Create([(byte)'"', (byte)'\\', .. Enumerable.Range(0, ' ').Select(code => (byte)code)]);
+
+    /// <summary>The letter that stands for a byte behind a backslash; 0 if the byte needs the long form.</summary>
+    public static byte LetterOf(byte code) => code switch
+    {
+        (byte)'"' or (byte)'\\' => code,
+        (byte)'\b' => (byte)'b',
+        (byte)'\f' => (byte)'f',
+        (byte)'\n' => (byte)'n',
+        (byte)'\r' => (byte)'r',
+        (byte)'\t' => (byte)'t',
+        _ => 0,
+    };
+
+    /// <summary>The byte that a letter behind a backslash stands for; -1 if none.</summary>
+    public static int CodeOf(byte letter) => letter switch
+    {
+        (byte)'"' or (byte)'\\' or (byte)'/' => letter,
+        (byte)'b' => '\b',
+        (byte)'f' => '\f',
+        (byte)'n' => '\n',
+        (byte)'r' => '\r',
+        (byte)'t' => '\t',
+        _ => -1,
+    };
+
+    /// <summary>Bytes of a string in JSON text, without its quotes.</summary>
+    public static long EscapedLength(ReadOnlySpan<byte> text)
+    {
+        long length = text.Length;
+        for (int at; (at = text.IndexOfAny(Needed)) >= 0; text = text[(at + 1)..])
+            length += LetterOf(text[at]) == 0 ? LongestEscape - 1 : 1;
+        return length;
+    }
+}

@@ -1,0 +1,81 @@
+using System.Globalization;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// Writes floats as Redis's JSON commands do: with the fewest digits that give the same double, always with a point or an exponent, and with an exponent
+/// below 0.00001 and from 1e16 on.
+/// </summary>
+internal static class JsonFloatText
+{
+    /// <summary>Bytes that a target must have.</summary>
+    public const int Room = 32;
+
+    private const int PlainDigitsMax = 16;
+    private const int PlainLeadingZerosMax = 4;
+
+    /// <summary>Writes a finite double and returns the number of bytes.</summary>
+    public static int Write(double value, Span<byte> target)
+    {
+        Span<byte> text = stackalloc byte[Room];
+        Math.Abs(value).TryFormat(text, out var length, default, CultureInfo.InvariantCulture);
+        text = text[..length];
+        var exponent = 0;
+        if (text.IndexOf((byte)'E') is >= 0 and var mark)
+        {
+            exponent = int.Parse(text[(mark + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+            text = text[..mark];
+        }
+
+        var point = text.IndexOf((byte)'.');
+        if (point < 0)
+            return Write(double.IsNegative(value), text, text.Length + exponent, target);
+        text[(point + 1)..].CopyTo(text[point..]);
+        return Write(double.IsNegative(value), text[..^1], point + exponent, target);
+    }
+
+    /// <summary>Writes a <see cref="JsonTag.Decimal"/>. It has at most ten digits, so no shorter text gives the same double.</summary>
+    public static int Write(int digits, int scale, Span<byte> target)
+    {
+        Span<byte> text = stackalloc byte[Room];
+        var length = CanonicalInteger.Write(Math.Abs((long)digits), text);
+        return Write(digits < 0, text[..length], length - scale, target);
+    }
+
+    /// <param name="isNegative">Whether a minus comes first.</param>
+    /// <param name="digits">The digits, possibly with zeros at either end.</param>
+    /// <param name="point">How many of them stand before the decimal point; may lie outside of them.</param>
+    /// <param name="target">Where the text goes.</param>
+    private static int Write(bool isNegative, ReadOnlySpan<byte> digits, int point, Span<byte> target)
+    {
+        var significant = digits.TrimStart((byte)'0');
+        point = significant.IsEmpty ? 1 : point - (digits.Length - significant.Length);
+        digits = significant.IsEmpty ? "0"u8 : significant.TrimEnd((byte)'0');
+        var rest = target;
+        if (isNegative)
+            Put(ref rest, "-"u8);
+        if (point is > PlainDigitsMax or < -PlainLeadingZerosMax)
+        {
+            Put(ref rest, digits[..1]);
+            Put(ref rest, digits.Length > 1 ? "."u8 : default);
+            Put(ref rest, digits[1..]);
+            Put(ref rest, "e"u8);
+            return target.Length - rest.Length + CanonicalInteger.Write(point - 1, rest);
+        }
+
+        var zeros = "0000000000000000"u8;
+        var whole = Math.Clamp(point, 0, digits.Length);
+        Put(ref rest, digits[..whole]);
+        Put(ref rest, zeros[..(point > 0 ? point - whole : 1)]);
+        Put(ref rest, "."u8);
+        Put(ref rest, zeros[..Math.Max(-point, 0)]);
+        Put(ref rest, whole < digits.Length ? digits[whole..] : "0"u8);
+        return target.Length - rest.Length;
+    }
+
+    private static void Put(ref Span<byte> target, scoped ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(target);
+        target = target[bytes.Length..];
+    }
+}

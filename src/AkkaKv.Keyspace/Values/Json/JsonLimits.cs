@@ -1,0 +1,17 @@
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The limits of a document. They depend only on its content, so a master and its replicas refuse the same writes.</summary>
+public static class JsonLimits
+{
+    /// <summary>Levels of arrays and objects, as in Redis.</summary>
+    public const int DepthMax = 128;
+
+    /// <summary>The largest <see cref="JsonValue.TextSize"/>. A document is saved and moved as one string, which has at most 512 MB.</summary>
+    public const long TextSizeMax = 500L * 1024 * 1024;
+
+    /// <summary>The error for a value that is nested too deeply, in Redis's words.</summary>
+    public const string TooDeep = "recursion limit exceeded";
+
+    /// <summary>The error for a document that would be too large.</summary>
+    public const string TooLarge = "document exceeds the maximum size of 500 MB";
+}

@@ -1,0 +1,97 @@
+using System.Globalization;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>Reads a number of JSON text. One without a fraction and an exponent is an integer if it fits 64 bits; any other is the nearest double.</summary>
+internal static class JsonNumberReader
+{
+    // So many digits never overflow a signed 64-bit integer.
+    private const int SafeDigits = 18;
+
+    /// <summary>Reads the number at <paramref name="at"/> and moves behind it. Returns null, or what is wrong at the position that it has moved to.</summary>
+    public static string? Read(ReadOnlySpan<byte> text, ref int at, JsonBuilder builder, FloatPrecision rounding)
+    {
+        var start = at;
+        var isNegative = text[at] == '-';
+        at += isNegative ? 1 : 0;
+        var digits = 0L;
+        var wholeDigits = ReadDigits(text, ref at, ref digits);
+        if (wholeDigits == 0)
+            return Missing(text, at);
+        if (wholeDigits > 1 && text[at - wholeDigits] == '0')
+        {
+            at -= wholeDigits - 1;
+            return Missing(text, at);
+        }
+
+        var scale = 0;
+        if (Skip(text, ref at, '.', '.') && (scale = ReadDigits(text, ref at, ref digits)) == 0)
+            return Missing(text, at);
+        var hasExponent = Skip(text, ref at, 'e', 'E');
+        if (hasExponent)
+        {
+            Skip(text, ref at, '+', '-');
+            if (ReadDigits(text, ref at, ref digits) == 0)
+                return Missing(text, at);
+        }
+
+        var number = text[start..at];
+        var isPlain = !hasExponent && rounding == FloatPrecision.AsWritten;
+        if (isPlain && (wholeDigits + scale <= SafeDigits ? TryWriteShort(builder, isNegative, digits, scale) : scale == 0 && TryWriteLong(builder, number)))
+            return null;
+
+        var value = double.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture);
+        var rounded = rounding.Round(value);
+        if (!double.IsFinite(rounded))
+        {
+            at--;
+            return double.IsFinite(value) ? $"value out of range for {rounding}" : "number out of range";
+        }
+
+        builder.Float(rounded);
+        return null;
+    }
+
+    private static bool TryWriteShort(JsonBuilder builder, bool isNegative, long digits, int scale)
+    {
+        // Only a float can keep the sign of zero.
+        if (isNegative && digits == 0)
+            return false;
+        if (scale == 0)
+            builder.Integer(isNegative ? -digits : digits);
+        else if (digits <= int.MaxValue && scale <= JsonTag.DecimalScaleMax)
+            builder.Decimal((int)(isNegative ? -digits : digits), scale);
+        else
+            return false;
+        return true;
+    }
+
+    private static bool TryWriteLong(JsonBuilder builder, ReadOnlySpan<byte> number)
+    {
+        if (long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var signed))
+            builder.Integer(signed);
+        else if (ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var unsigned))
+            builder.Integer(unsigned);
+        else
+            return false;
+        return true;
+    }
+
+    /// <summary>Returns how many digits there were. <paramref name="digits"/> overflows if they are many.</summary>
+    private static int ReadDigits(ReadOnlySpan<byte> text, ref int at, ref long digits)
+    {
+        var start = at;
+        for (; at < text.Length && char.IsAsciiDigit((char)text[at]); at++)
+            digits = unchecked((digits * 10) + (text[at] - '0'));
+        return at - start;
+    }
+
+    private static bool Skip(ReadOnlySpan<byte> text, ref int at, char one, char other)
+    {
+        var isThere = at < text.Length && (text[at] == one || text[at] == other);
+        at += isThere ? 1 : 0;
+        return isThere;
+    }
+
+    private static string Missing(ReadOnlySpan<byte> text, int at) => at == text.Length ? "EOF while parsing a value" : "invalid number";
+}

@@ -1,0 +1,99 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// Makes values that belong to no document yet, without allocating. They stay valid until <see cref="Reset"/>, as long as the parser is referenced.
+/// Reset it after each command: until then it holds the memory of large values.
+/// </summary>
+public sealed class JsonParser
+{
+    private readonly JsonBuilder _builder = new();
+
+    /// <summary>Invalidates all values, and frees the memory of large ones.</summary>
+    public void Reset() => _builder.Reset();
+
+    /// <summary>Parses one JSON text (RFC 8259) within <see cref="JsonLimits"/>.</summary>
+    /// <param name="text">The text, in UTF-8.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="error">What is wrong and where, in Redis's words: <c>expected value at line 1 column 1</c>.</param>
+    /// <param name="precision">What arrays of numbers are rounded to.</param>
+    public bool TryParse(ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten)
+    {
+        _builder.Abandon();
+        error = new JsonTextReader(text, _builder, precision).Read();
+        return Finish(out value, ref error);
+    }
+
+    /// <summary><c>null</c>.</summary>
+    public JsonValue Null()
+    {
+        Begin().Null();
+        return _builder.Finish();
+    }
+
+    /// <summary><c>true</c> or <c>false</c>.</summary>
+    public JsonValue Boolean(bool value)
+    {
+        Begin().Boolean(value);
+        return _builder.Finish();
+    }
+
+    /// <summary>An integer.</summary>
+    public JsonValue Integer(long value)
+    {
+        Begin().Integer(value);
+        return _builder.Finish();
+    }
+
+    /// <summary>A float, which must be finite.</summary>
+    public JsonValue Float(double value)
+    {
+        Begin().Float(value);
+        return _builder.Finish();
+    }
+
+    /// <summary>A string of valid UTF-8.</summary>
+    public JsonValue String(ReadOnlySpan<byte> text)
+    {
+        Begin().String(text);
+        return _builder.Finish();
+    }
+
+    /// <summary><c>[]</c>.</summary>
+    public JsonValue EmptyArray()
+    {
+        _builder.EndArray(Begin().Begin());
+        return _builder.Finish();
+    }
+
+    /// <summary><c>{}</c>.</summary>
+    public JsonValue EmptyObject()
+    {
+        _builder.EndObject(Begin().Begin(), members: 0);
+        return _builder.Finish();
+    }
+
+    /// <summary>Parses the CBOR in which Redis 8.8 saves a document.</summary>
+    internal bool TryParseCbor(ReadOnlyMemory<byte> cbor, out JsonValue value, [NotNullWhen(false)] out string? error)
+    {
+        error = JsonCborReader.Read(cbor, Begin());
+        return Finish(out value, ref error);
+    }
+
+    private JsonBuilder Begin()
+    {
+        _builder.Abandon();
+        return _builder;
+    }
+
+    private bool Finish(out JsonValue value, [NotNullWhen(false)] ref string? error)
+    {
+        // No byte of a packed value stands for more text than a float does, so a short one needs no measuring.
+        var mayBeTooLarge = (long)_builder.Length * JsonMeasures.FloatTextSize > JsonLimits.TextSizeMax;
+        value = error is null ? _builder.Finish() : default;
+        if (error is null && mayBeTooLarge && value.TextSize > JsonLimits.TextSizeMax)
+            (value, error) = (default, JsonLimits.TooLarge);
+        return error is null;
+    }
+}

@@ -1,0 +1,19 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>What the block of a key holds for a document of more than <see cref="JsonTag.PackedMax"/> bytes. A smaller document lies there itself.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal unsafe struct JsonRoot
+{
+    /// <summary>The top value. It comes first, so that a document is read from the start of the key's value in either layout.</summary>
+    public fixed byte Cell[JsonTag.CellSize];
+
+    /// <summary>Bytes of all boxes and tables.</summary>
+    public long Bytes;
+
+    /// <summary>The <see cref="JsonValue.TextSize"/> of the document.</summary>
+    public long TextSize;
+
+    public static JsonRoot* Of(EntryBlock entry) => (JsonRoot*)entry.ValueAddress;
+}

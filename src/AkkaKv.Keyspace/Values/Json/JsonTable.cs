@@ -1,0 +1,88 @@
+using System.Numerics;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// The head of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a hash index,
+/// with linear probing, of its rows' numbers plus one. A removed member leaves a vacant row, so that the others keep their order and their place in the index.
+/// </summary>
+internal unsafe struct JsonTable
+{
+    /// <summary>
+    /// Hashes the names of members. .NET seeds the hash of strings anew in each process, so clients cannot choose names that collide. Only speed depends on it.
+    /// </summary>
+    public static readonly KeyHasher NameHasher = new(((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
+
+    /// <summary>Elements or members.</summary>
+    public int Count;
+
+    /// <summary>Rows in use, vacant ones included.</summary>
+    public int Rows;
+
+    /// <summary>Rows that fit.</summary>
+    public int Capacity;
+
+    /// <summary>Unused rows in front of the first, so that removing the first element of an array moves nothing.</summary>
+    public int Skipped;
+
+    /// <summary>Slots of the index, a power of two; 0 in an array.</summary>
+    public int IndexSlots;
+
+    public readonly bool HasNames => IndexSlots != 0;
+
+    public readonly int RowSize => HasNames ? 2 * JsonTag.CellSize : JsonTag.CellSize;
+
+    /// <summary>Bytes of the whole block.</summary>
+    public readonly long Size => IndexOffset + ((long)IndexSlots * sizeof(int));
+
+    private readonly long IndexOffset => (sizeof(JsonTable) + ((long)Capacity * RowSize) + sizeof(int) - 1) & -sizeof(int);
+
+    /// <summary>The head of an empty table.</summary>
+    public static JsonTable Empty(bool hasNames, int capacity) =>
+        new() { Capacity = capacity, IndexSlots = hasNames ? (int)BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 3) + 1)) : 0 };
+
+    /// <summary>The table that a cell refers to.</summary>
+    public static JsonTable* Of(byte* cell) => (JsonTable*)JsonTag.BlockOf(cell);
+
+    /// <summary>The first cell of a row.</summary>
+    public static byte* Row(JsonTable* table, int position) => (byte*)(table + 1) + ((long)(table->Skipped + position) * table->RowSize);
+
+    public static byte* ValueCell(JsonTable* table, int position) => Row(table, position + 1) - JsonTag.CellSize;
+
+    public static Span<int> Index(JsonTable* table) => new((byte*)table + table->IndexOffset, table->IndexSlots);
+
+    /// <summary>The row of a member; -1 if there is none.</summary>
+    public static int Find(JsonTable* table, ReadOnlySpan<byte> name)
+    {
+        var index = Index(table);
+        var mask = index.Length - 1;
+        for (var slot = (int)NameHasher.Hash(name) & mask; index[slot] != 0; slot = (slot + 1) & mask)
+        {
+            var row = Row(table, index[slot] - 1);
+            if (*row != JsonTag.Vacant && new JsonValue(row).Text.SequenceEqual(name))
+                return index[slot] - 1;
+        }
+
+        return -1;
+    }
+
+    /// <summary>Appends a row, for which there is room. The table takes over the blocks that its cells refer to.</summary>
+    public static void Append(JsonTable* table, byte* cells)
+    {
+        var row = Row(table, table->Rows);
+        Buffer.MemoryCopy(cells, row, table->RowSize, table->RowSize);
+        table->Count++;
+        table->Rows++;
+        if (!table->HasNames)
+            return;
+
+        // The slot of a vacant row is reused, or a member that comes and goes would lengthen its own chain each time.
+        var index = Index(table);
+        var mask = index.Length - 1;
+        var slot = (int)NameHasher.Hash(new JsonValue(row).Text) & mask;
+        while (index[slot] != 0 && *Row(table, index[slot] - 1) != JsonTag.Vacant)
+            slot = (slot + 1) & mask;
+        index[slot] = table->Rows;
+    }
+}

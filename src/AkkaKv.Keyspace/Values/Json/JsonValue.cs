@@ -1,0 +1,168 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// A JSON value, seen in place. One of a document is valid until the next change to its database, and one of a <see cref="JsonParser"/> until that is reset.
+/// <c>default</c> stands for no value; of it only <see cref="Exists"/> may be asked.
+/// </summary>
+public readonly unsafe struct JsonValue
+{
+    private readonly byte* _at;
+
+    /// <param name="cell">A packed value or a cell.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal JsonValue(byte* cell)
+    {
+        _at = JsonTag.Unbox(cell);
+    }
+
+    /// <summary>Whether there is a value.</summary>
+    public bool Exists => _at != null;
+
+    /// <summary>The kind, which says what else may be asked.</summary>
+    public JsonKind Kind => *_at switch
+    {
+        <= JsonTag.ShortStringMax or JsonTag.String or (JsonTag.String | JsonTag.Wide) => JsonKind.String,
+        < JsonTag.Null or JsonTag.Int16 or JsonTag.Int32 or JsonTag.Int64 => JsonKind.Integer,
+        JsonTag.Object or (JsonTag.Object | JsonTag.Wide) or JsonTag.ObjectTable => JsonKind.Object,
+        JsonTag.Array or (JsonTag.Array | JsonTag.Wide) or JsonTag.ArrayTable => JsonKind.Array,
+        JsonTag.Null => JsonKind.Null,
+        JsonTag.False or JsonTag.True => JsonKind.Boolean,
+        JsonTag.UInt64 => JsonKind.Unsigned,
+        _ => JsonKind.Float,
+    };
+
+    /// <summary>Whether it is an array or an object.</summary>
+    public bool IsContainer => JsonTag.IsPackedContainer(_at) || JsonTag.IsTable(_at);
+
+    /// <summary>Whether it is a number of any kind.</summary>
+    public bool IsNumber => Kind is JsonKind.Integer or JsonKind.Unsigned or JsonKind.Float;
+
+    /// <summary>The value of a <see cref="JsonKind.Boolean"/>.</summary>
+    public bool Boolean => *_at == JsonTag.True;
+
+    /// <summary>The value of an <see cref="JsonKind.Integer"/>.</summary>
+    public long Integer => *_at switch
+    {
+        JsonTag.Int16 => JsonTag.Read<short>(_at),
+        JsonTag.Int32 => JsonTag.Read<int>(_at),
+        JsonTag.Int64 => JsonTag.Read<long>(_at),
+        _ => *_at - JsonTag.SmallInteger,
+    };
+
+    /// <summary>The value of an <see cref="JsonKind.Unsigned"/>.</summary>
+    public ulong Unsigned => JsonTag.Read<ulong>(_at);
+
+    /// <summary>A number of any kind as a double.</summary>
+    public double Float => *_at switch
+    {
+        JsonTag.Float64 => JsonTag.Read<double>(_at),
+        JsonTag.Float32 => (double)JsonTag.Read<float>(_at),
+        JsonTag.UInt64 => (double)Unsigned,
+
+        // Both operands are exact, so the quotient is the double nearest to the decimal number.
+        >= JsonTag.Decimal => JsonTag.Read<int>(_at) / PowersOfTen[*_at - JsonTag.Decimal],
+        _ => (double)Integer,
+    };
+
+    /// <summary>The content of a <see cref="JsonKind.String"/>, without quotes and escapes.</summary>
+    public ReadOnlySpan<byte> Text => JsonTag.TextOf(_at);
+
+    /// <summary>The number of elements or members; 0 for any other kind. Those of a packed container are counted anew each time.</summary>
+    public int Count
+    {
+        get
+        {
+            if (JsonTag.IsTable(_at))
+                return JsonTable.Of(_at)->Count;
+            var count = 0;
+            for (var children = GetEnumerator(); children.MoveNext();)
+                count++;
+            return count;
+        }
+    }
+
+    /// <summary>Levels of arrays and objects in it: 0 for a scalar. This visits the whole value.</summary>
+    public int Depth => JsonMeasures.DepthOf(this);
+
+    /// <summary>
+    /// An upper bound for the length of its compact text: each float counts as 24 bytes, and each element or member with a comma. This visits the whole value.
+    /// </summary>
+    public long TextSize => JsonMeasures.TextSizeOf(this);
+
+    /// <summary>Bytes of memory that it takes. This visits the whole value.</summary>
+    public long MemoryUsage => JsonMeasures.MemoryOf(this);
+
+    /// <summary>A packed value, or the cell that refers to a table.</summary>
+    internal byte* Address => _at;
+
+    /// <summary>The bytes of a packed value.</summary>
+    internal ReadOnlySpan<byte> Packed
+    {
+        get
+        {
+            Debug.Assert(!JsonTag.IsTable(_at));
+            return new ReadOnlySpan<byte>(_at, JsonTag.SizeOf(_at));
+        }
+    }
+
+    private static ReadOnlySpan<double> PowersOfTen => [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15];
+
+    /// <summary>An element of an array; no value if there is none at this index.</summary>
+    public JsonValue ElementAt(int index)
+    {
+        Debug.Assert(Kind == JsonKind.Array);
+        if (*_at == JsonTag.ArrayTable)
+            return (uint)index < (uint)JsonTable.Of(_at)->Count ? new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), index)) : default;
+        var end = _at + JsonTag.SizeOf(_at);
+        var element = _at + JsonTag.HeadSizeOf(_at);
+        for (; index > 0 && element < end; index--)
+            element += JsonTag.SizeOf(element);
+        return index == 0 && element < end ? new JsonValue(element) : default;
+    }
+
+    /// <summary>Finds a member of an object.</summary>
+    /// <param name="name">Its name, without escapes.</param>
+    /// <param name="position">See <see cref="JsonChild.Position"/>.</param>
+    /// <param name="value">Its value.</param>
+    public bool TryGetMember(ReadOnlySpan<byte> name, out int position, out JsonValue value)
+    {
+        Debug.Assert(Kind == JsonKind.Object);
+        if (*_at == JsonTag.ObjectTable)
+        {
+            position = JsonTable.Find(JsonTable.Of(_at), name);
+            value = position < 0 ? default : new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), position));
+            return position >= 0;
+        }
+
+        var end = _at + JsonTag.SizeOf(_at);
+        var member = _at + JsonTag.HeadSizeOf(_at);
+        for (var index = 0; member < end; index++)
+        {
+            var candidate = JsonTag.TextOf(member);
+            member += JsonTag.SizeOf(member);
+
+            // Names of one length often share a prefix, so their last byte tells them apart soonest.
+            if (candidate.Length == name.Length && (name.IsEmpty || (member[-1] == name[^1] && candidate.SequenceEqual(name))))
+            {
+                (position, value) = (index, new JsonValue(member));
+                return true;
+            }
+
+            member += JsonTag.SizeOf(member);
+        }
+
+        (position, value) = (-1, default);
+        return false;
+    }
+
+    /// <summary>The elements or members in their order; none for any other kind.</summary>
+    public JsonChildren GetEnumerator() => new(_at);
+
+    /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
+    /// <param name="other">The one that came from a parser, if any did: its objects have no index, and are not searched.</param>
+    /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
+    public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonMeasures.AreEqual(this, other, numbersByValue);
+}

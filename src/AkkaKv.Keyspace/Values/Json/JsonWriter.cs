@@ -1,0 +1,190 @@
+using System.Globalization;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The white space of JSON.GET's options. <c>default</c> is the compact form.</summary>
+public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<byte> newLine, ReadOnlySpan<byte> space)
+{
+    /// <summary>Stands at the start of a line, once for each level.</summary>
+    public ReadOnlySpan<byte> Indent { get; } = indent;
+
+    /// <summary>Ends a line.</summary>
+    public ReadOnlySpan<byte> NewLine { get; } = newLine;
+
+    /// <summary>Follows the colon of a member.</summary>
+    public ReadOnlySpan<byte> Space { get; } = space;
+}
+
+/// <summary>
+/// Writes JSON text without allocating: whole values, and arrays and objects around them. Reset it after each command: until then it holds the memory of a long text.
+/// </summary>
+public sealed unsafe class JsonWriter
+{
+    /// <summary>Bytes of the longest text, which is the longest string of the protocol.</summary>
+    public const int LengthMax = Database.MaxLength;
+
+    private readonly ScratchBuffer _text = new();
+    private int _level;
+    private bool _hasChildren;
+
+    /// <summary>The text so far, valid until the next call.</summary>
+    public ReadOnlySpan<byte> Written => new(_text.Start, _text.Length);
+
+    /// <summary>Whether the text would be longer than <see cref="LengthMax"/>. The writer has stopped then, and <see cref="Written"/> is incomplete.</summary>
+    public bool IsTooLong { get; private set; }
+
+    /// <summary>Begins another text, and frees the memory of a long one.</summary>
+    public void Reset()
+    {
+        _text.Reset();
+        _level = 0;
+        IsTooLong = false;
+    }
+
+    /// <summary>Writes a value: at the top, or after <see cref="BeginElement"/> or <see cref="BeginMember"/>.</summary>
+    public void Write(JsonValue value, in JsonFormat format = default)
+    {
+        if (IsTooLong)
+            return;
+        switch (value.Kind)
+        {
+            case JsonKind.String:
+                WriteString(value.Text);
+                break;
+            case JsonKind.Null:
+                Append("null"u8);
+                break;
+            case JsonKind.Boolean:
+                Append(value.Boolean ? "true"u8 : "false"u8);
+                break;
+            case JsonKind.Array:
+                BeginArray();
+                for (var elements = value.GetEnumerator(); !IsTooLong && elements.MoveNext();)
+                {
+                    BeginElement(format);
+                    Write(elements.Current.Value, format);
+                }
+
+                EndArray(format);
+                break;
+            case JsonKind.Object:
+                BeginObject();
+                for (var members = value.GetEnumerator(); !IsTooLong && members.MoveNext();)
+                {
+                    BeginMember(members.Current.Name, format);
+                    Write(members.Current.Value, format);
+                }
+
+                EndObject(format);
+                break;
+            default:
+                WriteNumber(value);
+                break;
+        }
+    }
+
+    /// <summary>Opens an array.</summary>
+    public void BeginArray() => Open((byte)'[');
+
+    /// <summary>Opens an object.</summary>
+    public void BeginObject() => Open((byte)'{');
+
+    /// <summary>Writes what stands in front of an element.</summary>
+    public void BeginElement(in JsonFormat format = default)
+    {
+        if (_hasChildren)
+            Append((byte)',');
+        _hasChildren = true;
+        BeginLine(format);
+    }
+
+    /// <summary>Writes what stands in front of a member's value.</summary>
+    public void BeginMember(ReadOnlySpan<byte> name, in JsonFormat format = default)
+    {
+        BeginElement(format);
+        WriteString(name);
+        Append((byte)':');
+        if (!format.Space.IsEmpty)
+            Append(format.Space);
+    }
+
+    /// <summary>Closes an array.</summary>
+    public void EndArray(in JsonFormat format = default) => Close((byte)']', format);
+
+    /// <summary>Closes an object.</summary>
+    public void EndObject(in JsonFormat format = default) => Close((byte)'}', format);
+
+    /// <summary>Writes bytes as they are.</summary>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length > LengthMax - _text.Length)
+            IsTooLong = true;
+        else
+            _text.Append(bytes);
+    }
+
+    private void Append(byte character)
+    {
+        if (_text.Length == LengthMax)
+            IsTooLong = true;
+        else
+            *_text.Take(1) = character;
+    }
+
+    private void Open(byte bracket)
+    {
+        Append(bracket);
+        _level++;
+        _hasChildren = false;
+    }
+
+    private void Close(byte bracket, in JsonFormat format)
+    {
+        _level--;
+        if (_hasChildren)
+            BeginLine(format);
+        Append(bracket);
+        _hasChildren = true;
+    }
+
+    private void BeginLine(in JsonFormat format)
+    {
+        if (!format.NewLine.IsEmpty)
+            Append(format.NewLine);
+        for (var level = format.Indent.IsEmpty ? 0 : _level; level > 0; level--)
+            Append(format.Indent);
+    }
+
+    private void WriteNumber(JsonValue number)
+    {
+        Span<byte> text = stackalloc byte[JsonFloatText.Room];
+        int length;
+        if (number.Kind == JsonKind.Integer)
+            length = CanonicalInteger.Write(number.Integer, text);
+        else if (number.Kind == JsonKind.Unsigned)
+            number.Unsigned.TryFormat(text, out length, default, CultureInfo.InvariantCulture);
+        else if (*number.Address >= JsonTag.Decimal)
+            length = JsonFloatText.Write(JsonTag.Read<int>(number.Address), *number.Address - JsonTag.Decimal, text);
+        else
+            length = JsonFloatText.Write(number.Float, text);
+        Append(text[..length]);
+    }
+
+    private void WriteString(ReadOnlySpan<byte> text)
+    {
+        Append((byte)'"');
+        for (int at; (at = text.IndexOfAny(JsonEscapes.Needed)) >= 0; text = text[(at + 1)..])
+        {
+            Append(text[..at]);
+            var code = text[at];
+            var hex = "0123456789abcdef"u8;
+            if (JsonEscapes.LetterOf(code) is not 0 and var letter)
+                Append([(byte)'\\', letter]);
+            else
+                Append([(byte)'\\', (byte)'u', (byte)'0', (byte)'0', hex[code >> 4], hex[code & 0xF]]);
+        }
+
+        Append(text);
+        Append((byte)'"');
+    }
+}
