@@ -98,4 +98,10 @@ public static class AclCategoryNames
         .. Enum.GetValues<AclCategories>().Where(category => category != AclCategories.None)
             .Select(category => (category, category.ToString().ToLowerInvariant())),
     ];
+
+    /// <summary>The category of a name, in any case; none if there is no such one.</summary>
+    public static AclCategories Find(string name) => All.FirstOrDefault(pair => pair.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Category;
+
+    /// <summary>Whether Redis has a category only with a module. Those come after its own.</summary>
+    public static bool IsOfModule(AclCategories category) => category > AclCategories.Scripting;
 }

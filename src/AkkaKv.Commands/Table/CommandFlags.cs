@@ -75,6 +75,9 @@ public enum CommandFlags
 
     /// <summary>Runs a script, which may say itself what it does. Not shown to clients.</summary>
     RunsScript = 1 << 22,
+
+    /// <summary>Only shown to clients, for a row with a <see cref="CommandRow.Module"/>.</summary>
+    Module = 1 << 23,
 }
 
 /// <summary>The names of flags in <c>COMMAND INFO</c>, in the order of Redis 7.0's replies.</summary>
@@ -86,6 +89,7 @@ public static class CommandFlagNames
         (CommandFlags.Write, "write"),
         (CommandFlags.ReadOnly, "readonly"),
         (CommandFlags.DenyOom, "denyoom"),
+        (CommandFlags.Module, "module"),
         (CommandFlags.Admin, "admin"),
         (CommandFlags.PubSub, "pubsub"),
         (CommandFlags.NoScript, "noscript"),

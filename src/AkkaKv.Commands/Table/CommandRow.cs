@@ -62,6 +62,9 @@ public sealed class CommandRow
     /// <summary>The group under which it is documented.</summary>
     public CommandGroup Group { get; private set; }
 
+    /// <summary>The module in which Redis has it; null for a command of its core.</summary>
+    public BuiltInModule? Module { get; internal set; }
+
     /// <summary>The ACL categories: those given and those that follow from the flags.</summary>
     public AclCategories Categories { get; init; }
 

@@ -79,12 +79,7 @@ public sealed class CommandTable
         (CommandGroup.Geo, GeoRows.Rows),
         (CommandGroup.Stream, StreamRows.Rows),
         (CommandGroup.Bitmap, BitmapRows.Rows),
-        (CommandGroup.Module, JsonRows.Rows),
-        (CommandGroup.Module, BloomRows.Rows),
-        (CommandGroup.Module, CuckooRows.Rows),
-        (CommandGroup.Module, CountMinRows.Rows),
-        (CommandGroup.Module, TopKRows.Rows),
-        (CommandGroup.Module, TDigestRows.Rows));
+        (CommandGroup.Module, [.. BuiltInModule.All.SelectMany(module => module.Rows)]));
 
     /// <summary>The table of a port that serves some of these commands beside others of its own, as a sentinel's does.</summary>
     /// <param name="served">Full names of rows of <see cref="Default"/>: <c>ping</c>, <c>client|id</c>.</param>

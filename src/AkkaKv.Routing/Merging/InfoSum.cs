@@ -14,6 +14,9 @@ internal static class InfoSum
     /// <summary>The end of a field's name that has another one's size for people.</summary>
     private const string Human = "_human";
 
+    /// <summary>The name of each module's line. Masters add a number to it, which clients do not get.</summary>
+    private const string Module = "module";
+
     private static readonly FrozenSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes total_net_output_bytes "
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies rdb_changes_since_last_save maxmemory "
@@ -31,7 +34,10 @@ internal static class InfoSum
             var name = line[..Math.Max(0, line.IndexOf(':'))];
             if (IsDatabase(name))
                 continue;
-            text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
+            if (IsNumbered(name, Module))
+                text.Append(Module).Append(line.AsSpan(name.Length)).Append("\r\n");
+            else
+                text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
             if (line == "# Keyspace")
                 WriteDatabases(fields, text);
         }
@@ -39,10 +45,13 @@ internal static class InfoSum
         return text.ToString();
     }
 
-    private static Dictionary<string, string> Fields(string text) => text.Split("\r\n").Where(line => line.Contains(':'))
+    private static Dictionary<string, string> Fields(string text) => text.Split("\r\n").Where(line => line.Contains(':')).DistinctBy(line => line[..line.IndexOf(':')])
         .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
 
-    private static bool IsDatabase(string name) => name.StartsWith("db", StringComparison.Ordinal) && name.Length > 2 && name.AsSpan(2).ContainsAnyExceptInRange('0', '9') is false;
+    private static bool IsDatabase(string name) => IsNumbered(name, "db");
+
+    private static bool IsNumbered(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.Ordinal) && name.Length > prefix.Length && !name.AsSpan(prefix.Length).ContainsAnyExceptInRange('0', '9');
 
     /// <summary>Null: the field is not summed up.</summary>
     private static string? SumOf(string name, Dictionary<string, string>[] fields)

@@ -83,12 +83,12 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "rename-command" when words.Count == 2:
                 return Rename(words[0], words[1]);
             case "loadmodule" when words.Count > 0:
-                settings.Miss(directive, "There are no modules here: what this one does is missing");
+                LoadModule(directive);
                 return null;
             case var name when name.Contains('.', StringComparison.Ordinal):
                 if (words.Count == 0)
                     return "Module config specified without value";
-                settings.Miss(directive, "There are no modules here that could be configured");
+                settings.Miss(directive, "No module here has this parameter");
                 return null;
             case "port" when words is ["0"]:
                 _portless = directive;
@@ -149,6 +149,20 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             return $"Error in user declaration '{name}': {wrong}";
         settings.Set($"{SettingPath.Join($"{Gateway}.users", name)}.rules", rules, directive);
         return null;
+    }
+
+    /// <summary>The line of a built-in module has nothing left to do, and its file need not exist.</summary>
+    private void LoadModule(RedisDirective directive)
+    {
+        if (BuiltInModule.OfFile(directive.Words[0]) is not { } module)
+        {
+            string builtIn = string.Join(", ", BuiltInModule.All.SelectMany(one => one.FileNames));
+            settings.Miss(directive, $"No module can be loaded here, so what this one does is missing. Built in are {builtIn}");
+        }
+        else if (directive.Words.Count > 1)
+        {
+            settings.Miss(directive, $"The module {module.Name} is built in, and does not take the argument '{directive.Words[1]}'");
+        }
     }
 
     /// <summary>Each line finds the commands as those before it have left them.</summary>

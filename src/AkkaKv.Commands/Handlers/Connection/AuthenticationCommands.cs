@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
@@ -122,7 +123,7 @@ internal static class AuthenticationCommands
         // A router's client may reach a master that has just handed over. Its library would stop writing to a replica.
         reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
-        reply.Array(0);
+        ModuleCommands.List(context);
         if (zone.Length == 0)
             return;
         reply.Bulk("availability_zone"u8);

@@ -11,7 +11,8 @@ internal static class CommandDescription
         reply.Array(10);
         reply.Bulk(row.FullName);
         reply.Integer(row.Arity);
-        var flags = CommandFlagNames.All.Where(pair => (row.FlagsAt(version) & pair.Flag) != 0).ToArray();
+        CommandFlags shown = row.FlagsAt(version) | (row.Module is null ? CommandFlags.None : CommandFlags.Module);
+        var flags = CommandFlagNames.All.Where(pair => (shown & pair.Flag) != 0).ToArray();
         reply.Set(flags.Length);
         foreach ((_, string name) in flags)
         {
@@ -56,13 +57,18 @@ internal static class CommandDescription
         int docFlags = (row.Deprecated is null ? 0 : 1) + (row.IsInternal ? 1 : 0);
         reply.Map(
             3 + (row.Complexity.Length > 0 ? 1 : 0) + (docFlags > 0 ? 1 : 0) + (row.Deprecated is null ? 0 : 2)
-                + (row.Syntax.Length > 0 ? 1 : 0) + (subcommands.Length > 0 ? 1 : 0));
+                + (row.Module is null ? 0 : 1) + (row.Syntax.Length > 0 ? 1 : 0) + (subcommands.Length > 0 ? 1 : 0));
         Pair(reply, "summary", row.Summary);
         Pair(reply, "since", row.Since);
         Pair(reply, "group", GroupName(row.Group));
         if (row.Complexity.Length > 0)
         {
             Pair(reply, "complexity", row.Complexity);
+        }
+
+        if (row.Module is { } module)
+        {
+            Pair(reply, "module", module.Name);
         }
 
         if (docFlags > 0)

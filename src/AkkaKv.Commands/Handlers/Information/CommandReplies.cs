@@ -78,7 +78,7 @@ internal static class CommandReplies
             byte[] pattern = request[4].ToArray();
             if (Ascii.EqualsIgnoreCase(request[3], "ACLCAT"u8))
             {
-                AclCategories category = AclCategoryNames.All.FirstOrDefault(pair => pair.Name.Equals(asked, StringComparison.OrdinalIgnoreCase)).Category;
+                AclCategories category = AclCategoryNames.Find(asked);
                 filter = row => (row.CategoriesAt(version) & category) != 0;
             }
             else if (Ascii.EqualsIgnoreCase(request[3], "PATTERN"u8))
@@ -87,8 +87,7 @@ internal static class CommandReplies
             }
             else if (Ascii.EqualsIgnoreCase(request[3], "MODULE"u8))
             {
-                // There are no modules.
-                filter = _ => false;
+                filter = row => asked.Equals(row.Module?.Name, StringComparison.OrdinalIgnoreCase);
             }
         }
         else if (request.Count == 2)

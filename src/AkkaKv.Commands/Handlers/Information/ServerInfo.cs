@@ -4,6 +4,7 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
+using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;
@@ -166,7 +167,16 @@ internal static class ServerInfo
         text.Fraction("used_cpu_user_children", 0, 6);
     }
 
-    public static void WriteModules(CommandContext context, InfoText text) => text.Section("Modules");
+    /// <summary>Routers of earlier releases drop a client if a shard's INFO repeats a name. So a router of shards gets numbered lines, and removes the numbers.</summary>
+    public static void WriteModules(CommandContext context, InfoText text)
+    {
+        text.Section("Modules");
+        bool isForRouter = context.Engine.Cluster is not null && context.Session is { IsRouted: true };
+        foreach ((int index, BuiltInModule module) in BuiltInModule.All.Index())
+        {
+            text.Field(isForRouter ? $"module{index}" : "module", $"name={module.Name},ver={BuiltInModule.Version},api=1,filters=0,usedby=[],using=[],options=[{module.Options}]");
+        }
+    }
 
     public static void WriteCluster(CommandContext context, InfoText text)
     {

@@ -1,12 +1,31 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>The MODULE commands.</summary>
 internal static class ModuleCommands
 {
-    /// <summary>There are no modules.</summary>
-    public static void List(CommandContext context) => context.Reply.Array(0);
+    /// <summary>MODULE LIST, and the same list in HELLO. Like the one that Redis has built in, the modules have no path.</summary>
+    public static void List(CommandContext context)
+    {
+        ReplyWriter reply = context.Reply;
+        reply.Array(BuiltInModule.All.Count);
+        foreach (BuiltInModule module in BuiltInModule.All)
+        {
+            reply.Map(4);
+            reply.Bulk("name"u8);
+            reply.Bulk(module.Name);
+            reply.Bulk("ver"u8);
+            reply.Integer(BuiltInModule.Version);
+            reply.Bulk("path"u8);
+            reply.Bulk(""u8);
+            reply.Bulk("args"u8);
+            reply.Array(0);
+        }
+    }
 
-    /// <summary>Modules are native code that runs inside Redis. There is no such thing here; the words are those that a Redis answers which allows none.</summary>
+    /// <summary>No native code can be loaded here. The words are those of a Redis that allows none.</summary>
     public static void NotAllowed(CommandContext context) => context.Reply.Error(
         "ERR MODULE command not allowed. If the enable-module-command option is set to \"local\", you can run it from a local connection, "u8
         + "otherwise you need to set this option in the configuration file, and then restart the server."u8);

@@ -1,0 +1,53 @@
+namespace AkkaKv.Commands.Table;
+
+/// <summary>A module of Redis 8 whose commands and types are built in. Frameworks look for it by its name before they use them.</summary>
+public sealed class BuiltInModule
+{
+    /// <summary>The version that modules have in Redis 8.8: two decimal digits for each part.</summary>
+    public const int Version = 80800;
+
+    private BuiltInModule(CommandRow[] rows)
+    {
+        Rows = rows;
+        foreach (CommandRow row in rows.SelectMany(row => row.Subcommands.Prepend(row)))
+        {
+            row.Module = this;
+        }
+    }
+
+    /// <summary>The table of modules.</summary>
+    public static IReadOnlyList<BuiltInModule> All { get; } =
+    [
+        new(JsonRows.Rows)
+        {
+            Name = "ReJSON",
+            FileNames = ["rejson.so", "librejson.so", "libjson.so"],
+            Options = "handle-io-errors",
+            NewestCommand = "JSON.MERGE",
+        },
+        new([.. BloomRows.Rows, .. CuckooRows.Rows, .. CountMinRows.Rows, .. TopKRows.Rows, .. TDigestRows.Rows])
+        {
+            Name = "bf",
+            FileNames = ["redisbloom.so"],
+            Options = "",
+            NewestCommand = "TDIGEST.MERGE",
+        },
+    ];
+
+    /// <summary>The name in MODULE LIST.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The names of its library in the <c>loadmodule</c> lines of Redis and Valkey.</summary>
+    public required IReadOnlyList<string> FileNames { get; init; }
+
+    /// <summary>Its options in INFO.</summary>
+    public required string Options { get; init; }
+
+    /// <summary>A server that knows this command has the module in a version with all of its types and writing commands.</summary>
+    public required string NewestCommand { get; init; }
+
+    internal IReadOnlyList<CommandRow> Rows { get; }
+
+    /// <summary>The module that a <c>loadmodule</c> line means by a path; null if it is not built in.</summary>
+    public static BuiltInModule? OfFile(string path) => All.FirstOrDefault(module => module.FileNames.Contains(Path.GetFileName(path)));
+}
