@@ -1,26 +1,28 @@
 using System.Collections.Frozen;
+using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
 /// <summary>
-/// Commands and categories of Redis 8's arrays, vector sets and modules. They are not served, but the users of a Redis 8 name them: such rules are accepted and kept, and allow nothing.
+/// Commands and categories of Redis 8's arrays and vector sets, and of modules beyond what is built in. They are not served, but the users of a Redis 8 name them: such rules are accepted
+/// and kept, and allow nothing.
 /// </summary>
 internal static class AbsentCommands
 {
     /// <summary>The one of these categories that Redis 8 has without modules.</summary>
     public const string ArrayCategory = "array";
 
-    private static readonly FrozenSet<string> Categories =
-        FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "json", "bloom", "cuckoo", "cms", "topk", "tdigest", "timeseries", "search");
+    private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries", "search");
 
     private static readonly FrozenSet<string> Commands = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset",
         "vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr", "vsim");
 
-    /// <summary>What stands before the dot in the names of the modules' commands.</summary>
-    private static readonly FrozenSet<string> Modules =
-        FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "json", "bf", "cf", "cms", "topk", "tdigest", "ts", "timeseries", "ft", "_ft", "search");
+    /// <summary>What stands before the dot in the names of the modules' commands. Other versions of the built-in modules have more commands, and stored rules may name them.</summary>
+    private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows).Select(row => row.Name.Split('.')[0])
+        .Concat(["ts", "timeseries", "ft", "_ft", "search"])
+        .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     public static bool HasCategory(string name) => Categories.Contains(name);
 

@@ -146,8 +146,11 @@ internal static class AclReplies
 
         if (request.Count == 2)
         {
-            reply.Array(AclCategoryNames.All.Count + (access.RepliesAsRedis8 ? 1 : 0));
-            foreach ((AclCategories listed, string name) in AclCategoryNames.All)
+            // A sentinel has no modules.
+            bool hasModules = table.Rows.Any(row => row.Module is not null);
+            var categories = AclCategoryNames.All.Where(pair => hasModules || !AclCategoryNames.IsOfModule(pair.Category)).ToArray();
+            reply.Array(categories.Length + (access.RepliesAsRedis8 ? 1 : 0));
+            foreach ((AclCategories listed, string name) in categories)
             {
                 reply.Bulk(name);
                 if (listed == AclCategories.String && access.RepliesAsRedis8)
@@ -160,7 +163,7 @@ internal static class AclReplies
         }
 
         string asked = AclText.Of(request[2]);
-        AclCategories category = AclCategoryNames.All.FirstOrDefault(pair => pair.Name.Equals(asked, StringComparison.OrdinalIgnoreCase)).Category;
+        AclCategories category = AclCategoryNames.Find(asked);
         if (category == AclCategories.None && !AbsentCommands.HasCategory(asked))
         {
             reply.Error($"ERR Unknown category '{asked}'");

@@ -10,12 +10,12 @@ internal sealed class GivenRules
     /// <summary>The rules, in small letters.</summary>
     public IReadOnlyList<string> All => _rules;
 
-    /// <summary>Whether one of them names something of <see cref="AbsentCommands"/>.</summary>
-    public bool NameAbsentCommands { get; private set; }
+    /// <summary>Whether one of them names something of a module or of <see cref="AbsentCommands"/>.</summary>
+    public bool GoBeyondCore { get; private set; }
 
     public GivenRules Clone()
     {
-        GivenRules copy = new() { NameAbsentCommands = NameAbsentCommands };
+        GivenRules copy = new() { GoBeyondCore = GoBeyondCore };
         copy._rules.AddRange(_rules);
         return copy;
     }
@@ -23,19 +23,19 @@ internal sealed class GivenRules
     public void Clear()
     {
         _rules.Clear();
-        NameAbsentCommands = false;
+        GoBeyondCore = false;
     }
 
     /// <summary>Adds a valid rule, with its sign.</summary>
     /// <param name="rule">The rule.</param>
-    /// <param name="isAbsent">Whether it names something that has no <see cref="CommandRow"/> or category here.</param>
-    public void Add(string rule, bool isAbsent)
+    /// <param name="isBeyondCore">Whether it names something of a module, or something that has no <see cref="CommandRow"/> or category here.</param>
+    public void Add(string rule, bool isBeyondCore)
     {
         // Each character is a byte, so only ASCII has a case.
         string lowered = string.Concat(rule.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
         string name = lowered[1..];
         _rules.RemoveAll(earlier => earlier.AsSpan(1).StartsWith(name, StringComparison.Ordinal) && (earlier.Length == lowered.Length || earlier[lowered.Length] == '|'));
         _rules.Add(lowered);
-        NameAbsentCommands |= isAbsent;
+        GoBeyondCore |= isBeyondCore;
     }
 }

@@ -26,10 +26,13 @@ internal static class SelectorDescription
     /// <summary>The channel patterns.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>The commands. Rules on absent commands cannot be computed, and their place among the others matters to a server that has them.</summary>
+    /// <summary>
+    /// The commands. Rules on absent commands cannot be computed, and their place among the others matters to a server that has them. Rules on modules stay as given too: Redis 7.0 has no
+    /// categories for them.
+    /// </summary>
     public static string Commands(AclSelector selector, RuleForm form)
     {
-        if (form != RuleForm.Given && !selector.Given.NameAbsentCommands)
+        if (form != RuleForm.Given && !selector.Given.GoBeyondCore)
         {
             string computed = Compute(selector, out bool namesLater);
             if (form == RuleForm.Computed || !namesLater)
@@ -80,8 +83,8 @@ internal static class SelectorDescription
         return rules.ToString();
     }
 
-    /// <summary>Whether Redis 7.0 does not know a command, so that it does not decide which category fits.</summary>
-    private static bool IsLater(CommandRow row) => Version.Parse(row.Since) >= FirstLater;
+    /// <summary>Whether Redis 7.0 does not know a command, so that it does not decide which category fits. Modules count their own versions.</summary>
+    private static bool IsLater(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
 
     private static string Channel(byte[] pattern) => "&" + AclText.Of(pattern);
 

@@ -155,13 +155,14 @@ internal static class SelectorRules
             return error;
         }
 
-        selector.Given.Add(rule, isAbsent);
+        bool isOfModule = isCategory ? AclCategoryNames.IsOfModule(AclCategoryNames.Find(name)) : FindRow(selector.Table, name.Split('|')[0])?.Module is not null;
+        selector.Given.Add(rule, isAbsent || isOfModule);
         return null;
     }
 
     private static string? SetCategory(AclSelector selector, string name, bool allowed)
     {
-        AclCategories category = AclCategoryNames.All.FirstOrDefault(pair => pair.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Category;
+        AclCategories category = AclCategoryNames.Find(name);
         if (category == AclCategories.None)
         {
             return Unknown;
