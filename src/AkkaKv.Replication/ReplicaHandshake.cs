@@ -24,6 +24,9 @@ public sealed class ReplicaHandshake
     /// <summary>The ability by which a replica of ours says that it understands XIDMPRECORD, XCFGSET and XNACK, and keeps what they store.</summary>
     internal const string StreamState = "stream-state";
 
+    /// <summary>The ability by which a replica of ours says that it has the commands and types of Redis's modules ReJSON and bf.</summary>
+    internal const string ModuleTypes = "module-types";
+
     private const string EpochAnswer = "OK quorum-epoch ";
 
     private const string NotAnInteger = "ERR value is not an integer or out of range";
@@ -42,6 +45,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>It keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
     public bool UnderstandsStreamState { get; private set; }
+
+    /// <summary>It has the types of the built-in modules ("capa module-types", AkkaKv's own).</summary>
+    public bool UnderstandsModuleTypes { get; private set; }
 
     /// <summary>It reads the stream for a backup or a copy, and nothing counts it or waits for it ("capa observer", AkkaKv's own).</summary>
     public bool IsObserver { get; private set; }
@@ -122,6 +128,7 @@ public sealed class ReplicaHandshake
             UnderstandsEndMark |= Ascii.EqualsIgnoreCase(value, "eof"u8);
             UnderstandsPsync2 |= Ascii.EqualsIgnoreCase(value, "psync2"u8);
             UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
+            UnderstandsModuleTypes |= Ascii.EqualsIgnoreCase(value, ModuleTypes);
             IsObserver |= Ascii.EqualsIgnoreCase(value, "observer"u8);
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             GivesRoleOnlyWithEverything |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);

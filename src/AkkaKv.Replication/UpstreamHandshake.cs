@@ -47,7 +47,8 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
-        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReplicaHandshake.StreamState, .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
+        string[] values = ["capa", ReplicaHandshake.StreamState, "capa", ReplicaHandshake.ModuleTypes];
+        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
         return output.WrittenMemory;
     }
 

@@ -13,7 +13,8 @@ internal static class TargetErrors
         ("WRONGPASS", LoginAdvice),
         ("ERR AUTH", LoginAdvice),
         ("MISCONF", "check the target's disk"),
-        ("ERR unknown command", "the target must not rename or disable the command"),
+        ("ERR unknown command", "the target must run this release, and must not rename or disable the command"),
+        ("ERR Bad data format", "upgrade the target, which cannot load the type of a key"),
         ("ERR DB index", "the target needs as many databases as this node"),
     ];
 

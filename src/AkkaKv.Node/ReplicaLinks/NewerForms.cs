@@ -13,8 +13,8 @@ internal sealed class NewerForms(Dialect dialect)
     /// <summary>Longer than every name and option, so a word that is cut to this length matches none.</summary>
     public const int WordLengthMax = 16;
 
-    private readonly bool _isRedis8 = dialect is Dialect.Redis88 or Dialect.Current;
-    private readonly bool _isValkey9 = dialect is Dialect.Valkey9 or Dialect.Current;
+    private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
+    private readonly bool _isValkey9 = dialect.Core() is Dialect.Valkey9 or Dialect.Current;
     private Expected _expected;
     private long _nextIndex;
 
@@ -22,6 +22,7 @@ internal sealed class NewerForms(Dialect dialect)
     {
         Nothing,
         SetOption,
+        DocumentOption,
         BitOperation,
         KeyCount,
         AggregateOption,
@@ -58,6 +59,7 @@ internal sealed class NewerForms(Dialect dialect)
         (_expected, _nextIndex) = name switch
         {
             "SET" => (Expected.SetOption, 3),
+            "JSON.SET" => (Expected.DocumentOption, 4),
             "BITOP" => (Expected.BitOperation, 1),
             "ZUNIONSTORE" or "ZINTERSTORE" => (Expected.KeyCount, 2),
             "GEOSEARCHSTORE" => (Expected.GeoOption, 3),
@@ -99,6 +101,7 @@ internal sealed class NewerForms(Dialect dialect)
     {
         Expected.SetOption when word is "IFEQ" => _isRedis8 || _isValkey9,
         Expected.SetOption when word is "IFNE" or "IFDEQ" or "IFDNE" => _isRedis8,
+        Expected.DocumentOption when word is "FPHA" => _isRedis8,
         Expected.BitOperation when word is "DIFF" or "DIFF1" or "ANDOR" or "ONE" => _isRedis8,
         Expected.AggregateOption when word is "COUNT" => _isRedis8,
         Expected.TrimOption when word is "KEEPREF" or "DELREF" or "ACKED" or "IDMP" or "IDMPAUTO" => _isRedis8,

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Table;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Outbound;
@@ -19,11 +20,15 @@ internal static class ReplicaDialect
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    private static readonly string[][] Questions =
+        [["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], .. BuiltInModule.All.Select(module => new[] { module.NewestCommand })];
+
     /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
     {
         { IsObserver: true } => Dialect.Current,
-        { UnderstandsStreamState: true } => Dialect.Current,
+        { UnderstandsModuleTypes: true } => Dialect.Current,
+        { UnderstandsStreamState: true } => Dialect.CurrentWithoutModules,
         { HashSeedMark.Length: > 0 } => Dialect.Redis74,
         { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
         { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
@@ -33,7 +38,7 @@ internal static class ReplicaDialect
         _ => null,
     };
 
-    /// <summary>The dialect of a Redis that could not be asked.</summary>
+    /// <summary>The dialect of a Redis that could not be asked. No version implies modules, so it is taken to have none.</summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -44,25 +49,33 @@ internal static class ReplicaDialect
     /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
     {
-        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"]) with
+        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with
         {
             TimeoutKind = TimeoutKind.WholeCall,
             LineLengthMax = ReplyLengthMax,
         };
-        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(
-            outcome.Replies is [var fields, var streams, var foreign, var wait] && MayBeRedisReplica(foreign, wait) ? Of(Knows(fields), Knows(streams)) : null));
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(OfReplies(outcome.Replies)));
     }
+
+    /// <summary>The dialect of a Redis that has given these replies to <see cref="Ask"/>; null if they are not usable.</summary>
+    public static Dialect? OfReplies(IReadOnlyList<byte[]> replies) =>
+        replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, ..] && MayBeRedisReplica(foreign, wait)
+            ? Of(Knows(fields), Knows(streams), replies.TakeLast(BuiltInModule.All.Count).All(reply => KnowsModuleCommand(reply)))
+            : null;
 
     /// <summary>Behind a tunnel another server may answer on that port, even this node. No Redis knows DELIFEQ, and only a master executes WAIT.</summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
-    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState) => (knowsFieldExpiry, knowsStreamState) switch
+    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasModules) => (knowsFieldExpiry, knowsStreamState) switch
     {
-        (false, _) => Dialect.Redis70,
-        (true, false) => Dialect.Redis74,
-        (true, true) => Dialect.Redis88,
+        (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
+        (true, false) => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
+        (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
         _ => null,
     };
+
+    /// <summary>A module may count the arguments itself. Then the login or the role is checked first, but only after the command was found.</summary>
+    private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)
     {

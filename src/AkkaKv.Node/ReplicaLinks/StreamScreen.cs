@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Table;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.ReplicaLinks;
@@ -148,6 +149,8 @@ internal sealed class StreamScreen(Dialect dialect)
 
     private ValueFeature FeatureOfCommand()
     {
+        if (CommandTable.Default.Find(Name)?.Module is not null)
+            return ValueFeature.ModuleType;
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
             return ValueFeature.FieldExpiry;
         return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;

@@ -12,7 +12,7 @@ public enum Dialect
     /// <summary>Everything: this version.</summary>
     Current,
 
-    /// <summary>Every key, but no library that is written for Valkey.</summary>
+    /// <summary>Every key of the core's types, but no library that is written for Valkey.</summary>
     Redis88,
 
     /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4 to 8.6, and older releases of ours.</summary>
@@ -23,6 +23,18 @@ public enum Dialect
 
     /// <summary>As <see cref="Redis74"/>, with a form of its own for hashes whose fields expire.</summary>
     Valkey9,
+
+    /// <summary>Everything but the types of modules: the releases of ours before those were built in.</summary>
+    CurrentWithoutModules,
+
+    /// <summary><see cref="Redis88"/> with all the modules that are built in here.</summary>
+    Redis88WithModules,
+
+    /// <summary><see cref="Redis74"/> with those modules.</summary>
+    Redis74WithModules,
+
+    /// <summary><see cref="Redis70"/> with those modules.</summary>
+    Redis70WithModules,
 }
 
 /// <summary>What a value can have that Redis 7.0 does not know.</summary>
@@ -39,6 +51,9 @@ public enum ValueFeature
 
     /// <summary>Not of a value: a library of functions that registers them through Valkey's global <c>server</c>.</summary>
     ValkeyLibrary,
+
+    /// <summary>A type that Redis has as a module.</summary>
+    ModuleType,
 }
 
 /// <summary>A key that not every server can hold.</summary>
@@ -57,6 +72,7 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
         _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
         ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
         ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
+        ValueFeature.ModuleType => $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 
@@ -86,12 +102,18 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 public static class Dialects
 {
     /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
-    public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
+    public static bool Holds(this Dialect dialect, ValueFeature feature) => feature == ValueFeature.ModuleType
+        ? dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules
+        : CoreHolds(dialect.Core(), feature);
+
+    /// <summary>The dialect that is the same in everything but modules, and is named without them.</summary>
+    public static Dialect Core(this Dialect dialect) => dialect switch
     {
-        ValueFeature.FieldExpiry => dialect != Dialect.Redis70,
-        ValueFeature.StreamState => dialect is Dialect.Current or Dialect.Redis88,
-        ValueFeature.ValkeyLibrary => dialect is Dialect.Current or Dialect.Valkey9,
-        _ => true,
+        Dialect.CurrentWithoutModules => Dialect.Current,
+        Dialect.Redis88WithModules => Dialect.Redis88,
+        Dialect.Redis74WithModules => Dialect.Redis74,
+        Dialect.Redis70WithModules => Dialect.Redis70,
+        _ => dialect,
     };
 
     /// <summary>The feature of a value that has this type in an RDB or a payload.</summary>
@@ -99,16 +121,17 @@ public static class Dialects
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => ValueFeature.FieldExpiry,
         RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5 => ValueFeature.StreamState,
+        RdbValueType.Module => ValueFeature.ModuleType,
         _ => ValueFeature.None,
     };
 
     /// <summary>Whether a server of this dialect reads a payload of this type.</summary>
     public static bool Reads(this Dialect dialect, byte rdbType) => dialect == Dialect.Valkey9
-        ? rdbType <= ExpiringHashForms.ValkeyType
+        ? rdbType is <= ExpiringHashForms.ValkeyType and not RdbValueType.Module
         : dialect.Holds(FeatureOf(rdbType));
 
     /// <summary>Whether a server of this dialect reads a payload with this version in its footer. After 11, Valkey continues with 80.</summary>
-    public static bool ReadsVersion(this Dialect dialect, int rdbVersion) => dialect switch
+    public static bool ReadsVersion(this Dialect dialect, int rdbVersion) => dialect.Core() switch
     {
         Dialect.Redis70 => rdbVersion <= 10,
         Dialect.Redis74 => rdbVersion <= 12,
@@ -119,4 +142,12 @@ public static class Dialects
 
     /// <summary>The feature of the value that an entry has now.</summary>
     public static ValueFeature FeatureOf(Entry entry) => FeatureOf(ValueWriter.TypeOf(entry));
+
+    private static bool CoreHolds(Dialect dialect, ValueFeature feature) => feature switch
+    {
+        ValueFeature.FieldExpiry => dialect != Dialect.Redis70,
+        ValueFeature.StreamState => dialect is Dialect.Current or Dialect.Redis88,
+        ValueFeature.ValkeyLibrary => dialect is Dialect.Current or Dialect.Valkey9,
+        _ => true,
+    };
 }

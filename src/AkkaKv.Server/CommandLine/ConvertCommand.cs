@@ -15,6 +15,9 @@ internal static class ConvertCommand
         ["redis-7.0"] = Dialect.Redis70,
         ["redis-7.4"] = Dialect.Redis74,
         ["redis-8.8"] = Dialect.Redis88,
+        ["redis-7.0-modules"] = Dialect.Redis70WithModules,
+        ["redis-7.4-modules"] = Dialect.Redis74WithModules,
+        ["redis-8.8-modules"] = Dialect.Redis88WithModules,
         ["valkey-9"] = Dialect.Valkey9,
     };
 
@@ -23,7 +26,7 @@ internal static class ConvertCommand
     {
         var source = new Argument<string>("SOURCE") { Description = "An RDB file, as SAVE or redis-cli --rdb writes it." };
         var target = new Argument<string>("TARGET") { Description = "The new RDB file, or with --aof the new directory. It must not exist." };
-        var server = new Option<string>("--for") { Description = "The oldest server that is to load it.", Required = true };
+        var server = new Option<string>("--for") { Description = "The oldest server that is to load it; with -modules, it has ReJSON and bf.", Required = true };
         server.AcceptOnlyFromAmong([.. Servers.Keys]);
         var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
         var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
