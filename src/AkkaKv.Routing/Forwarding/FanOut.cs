@@ -91,14 +91,14 @@ internal sealed class FanOut(RoutedClient client)
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
     }
 
-    /// <summary>Each shard gets its keys, each with the arguments up to the next key.</summary>
+    /// <summary>Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
     private void Split(Request request, List<int>? keyIndexes)
     {
         var arguments = Pool.Parse(request);
         var keys = Pool.FindKeys(request.Command.Row!, arguments);
         var step = keys[1].Position - keys[0].Position;
         var isCounted = CountedPairs.Has(request.Command.Row!);
-        var end = isCounted ? CountedPairs.End(arguments) : arguments.Count;
+        var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : CountedPairs.End(arguments);
         if ((end - keys[0].Position) % step != 0)
         {
             // The last key has no value. Given only a key, a master says what is wrong.
