@@ -51,7 +51,7 @@ internal sealed class CopySide(ToolLoop loop, ServerAccess access, JobProgress p
         var masters = await FindMastersAsync(stop);
         await Task.WhenAll(masters.Select(async master =>
         {
-            var sink = new DigestSink(digests, master.Slots, expiredAtMs);
+            using var sink = new DigestSink(digests, master.Slots, expiredAtMs);
             await ReadSnapshotAsync(master.Address, new RdbReader(sink, DigestSink.Limits), stop);
             digests.AddLibraries(sink.Libraries);
         }));

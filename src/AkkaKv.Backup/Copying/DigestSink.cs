@@ -1,7 +1,9 @@
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Handlers.HyperLogLogs;
+using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Persistence.Rdb.Packed;
 using AkkaKv.Slots;
@@ -11,17 +13,18 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.</summary>
 /// <remarks>
 /// It leaves out what also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero score, and a stream's counters, delivery times,
-/// idle consumers and idempotent ids.
+/// idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between servers.
 /// </remarks>
 /// <param name="digests">Takes the keys.</param>
 /// <param name="slots">The master's slots. Its other keys belong to slot moves.</param>
 /// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>
-internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink
+internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink, IModuleValueSink, IDisposable
 {
     private const long DeletedFlag = 1;
     private const long SameFieldsFlag = 2;
 
     private readonly byte[] _registers = new byte[HyperLogLogFormat.RegisterCount];
+    private Store? _scratch;
     private int _database;
     private int _slot;
     private bool _counts;
@@ -135,6 +138,25 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs) => _consumer = _group.With(name);
 
     public void OnStreamConsumerPending(RdbStreamId id) => Add(_consumer.With(id));
+
+    public ModuleOperations? FindModule(string name) => ValueTypes.FindModule(name);
+
+    public void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts)
+    {
+        Begin(type.Name, key, facts);
+        if (!_counts)
+            return;
+        var database = (_scratch ??= new Store(1, hashSeed: 0))[0];
+        ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyFacts.Plain);
+        var digest = default(ValueDigest);
+        type.DigestReplicated(database.Find(key), ref digest);
+        database.Remove(key);
+        _scratch.ReclaimSome(int.MaxValue);
+        Add(_key.With(digest));
+        EndValue();
+    }
+
+    public void Dispose() => _scratch?.Dispose();
 
     public void EndValue()
     {

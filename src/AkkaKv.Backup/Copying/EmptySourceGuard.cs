@@ -23,7 +23,7 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
         var nowMs = loop.Machine.Clock.UnixMs();
         var offered = new SlotDigests();
         foreach (var shard in strangers)
-            await ReadBaseAsync(shard.ChainId, new DigestSink(offered, SlotSet.All, expiredAtMs: 0), stop);
+            await ReadBaseAsync(shard.ChainId, offered, stop);
 
         SlotDigests? held = null;
         foreach (var slots in strangers.Select(shard => shard.Slots).Where(slots => offered.KeysIn(slots) * ShrinkFactorMax < targetKeys))
@@ -60,8 +60,9 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
         return [.. strangers.Select(shard => shard with { Slots = shard.Slots.Intersect(ended) }).Where(shard => !shard.Slots.IsEmpty)];
     }
 
-    private async Task ReadBaseAsync(string chainId, DigestSink sink, CancellationToken stop)
+    private async Task ReadBaseAsync(string chainId, SlotDigests digests, CancellationToken stop)
     {
+        using var sink = new DigestSink(digests, SlotSet.All, expiredAtMs: 0);
         var reader = new RdbReader(sink, DigestSink.Limits);
         try
         {

@@ -131,8 +131,8 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
             if (needed < _keys.Count && !selection.Needs(command[position]))
                 continue;
             _request.Add(selection.NameOf(command[position]));
-            if (width > 1)
-                _request.Add(command[position + 1]);
+            for (var i = 1; i < width; i++)
+                _request.Add(command[position + i]);
         }
 
         for (var i = optionsAt; i < command.Count; i++)

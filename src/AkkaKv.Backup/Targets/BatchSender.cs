@@ -169,7 +169,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
     {
         var advice = error.Contains("Cluster mode", StringComparison.Ordinal)
             ? "Use a target without shards, or start from a snapshot that was taken after this command."
-            : "Check that no client writes to the target and that its limits are those of the source, and run this again.";
+            : "Check that the target runs this release, that no client writes to it and that its limits are those of the source, and run this again.";
         if (!Lost.Has(batch.SlotsOf(index)[0]))
             _errors.Add((batch.SlotsOf(index)[0], new BackupException(Failure.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
+using AkkaKv.Backup.Replay;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
@@ -64,7 +65,7 @@ internal sealed class CommandBatch
         _keys.Clear();
         if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
             throw new BackupException(Failure.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
-        if (_keys.Count == 1 || !TrySplit(database, row.Name, command))
+        if (_keys.Count == 1 || !TrySplit(database, row, command))
             AddWhole(database, command);
     }
 
@@ -110,9 +111,9 @@ internal sealed class CommandBatch
     }
 
     /// <summary>A master propagates a command only if it took effect, so its conditions are known to hold.</summary>
-    private bool TrySplit(int database, string name, in Arguments command)
+    private bool TrySplit(int database, CommandRow row, in Arguments command)
     {
-        switch (name)
+        switch (row.Name)
         {
             case "del" or "unlink":
                 for (var i = 1; i < command.Count; i++)
@@ -138,8 +139,27 @@ internal sealed class CommandBatch
                 BeginPart("SADD"u8, command[2]).Add(command[3]);
                 AddPart(database, _part);
                 return true;
+            case var _ when StreamCommand.ArgumentsPerKey(row) is > 0 and var width && _keys[^1].Position + width == command.Count:
+                AddBySlot(database, command, width);
+                return true;
             default:
                 return false;
+        }
+    }
+
+    /// <summary>One command for each slot. The writes to one key stay together, because the command may check them all before it applies the first.</summary>
+    private void AddBySlot(int database, in Arguments command, int width)
+    {
+        var keys = new List<(int Slot, int Position)>(_keys.Count);
+        foreach (var (position, _) in _keys)
+            keys.Add((KeySlot.Of(command[position]), position));
+        foreach (var group in keys.GroupBy(key => key.Slot, key => key.Position))
+        {
+            _part.Clear();
+            _part.Add(command[0]);
+            foreach (var position in group.SelectMany(first => Enumerable.Range(first, width)))
+                _part.Add(command[position]);
+            AddPart(database, _part);
         }
     }
 

@@ -32,6 +32,9 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
 
     public override bool CountsAsLazyFree(Database database, Entry entry) => false;
 
+    /// <summary>Digests what is equal on a Redis master and on a replica that has executed its stream. A type whose commands Redis replicates inexactly leaves the rest out.</summary>
+    internal virtual void DigestReplicated(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest);
+
     internal override bool IsExpanded(Entry entry) => false;
 
     internal override void Expand(Database database, Entry entry)
