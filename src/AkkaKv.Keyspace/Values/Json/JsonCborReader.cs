@@ -1,12 +1,36 @@
 using System.Buffers.Binary;
-using System.Formats.Cbor;
 using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>Reads the CBOR in which Redis 8.8 saves a document. Arrays of one number type are typed arrays (RFC 8746), little-endian.</summary>
+/// <remarks>System.Formats.Cbor stops at 64 levels unless a switch of the whole process is set, which an embedded node must not do.</remarks>
 internal static class JsonCborReader
 {
+    // The low five bits of an item's first byte: a small number itself, or the size of the number that follows.
+    private const int FirstSized = 24;
+    private const int LastSized = 27;
+
+    // First bytes of the major type 7.
+    private const byte False = 0xF4;
+    private const byte True = 0xF5;
+    private const byte Null = 0xF6;
+    private const byte Float16 = 0xF9;
+    private const byte Float32 = 0xFA;
+    private const byte Float64 = 0xFB;
+
+    private enum MajorType
+    {
+        Unsigned,
+        Negative,
+        Bytes,
+        Text,
+        Array,
+        Map,
+        Tag,
+        Simple,
+    }
+
     private enum ElementType : ulong
     {
         UInt8 = 64,
@@ -26,89 +50,103 @@ internal static class JsonCborReader
     }
 
     /// <summary>Reads one value, which must be all there is. Returns null, or what is wrong.</summary>
-    public static string? Read(ReadOnlyMemory<byte> cbor, JsonBuilder builder)
+    public static string? Read(ReadOnlySpan<byte> cbor, JsonBuilder builder)
     {
         try
         {
-            var reader = new CborReader(cbor, CborConformanceMode.Lax);
-            ReadValue(reader, builder);
-            return reader.BytesRemaining == 0 ? null : "bytes follow the document";
+            ReadValue(ref cbor, builder, depth: 0);
+            return cbor.IsEmpty ? null : "bytes follow the document";
         }
-        catch (Exception problem) when (problem is CborContentException or InvalidOperationException or OverflowException or InvalidDataException)
+        catch (InvalidDataException problem)
         {
             return problem.Message;
         }
     }
 
-    private static void ReadValue(CborReader reader, JsonBuilder builder)
+    private static void ReadValue(ref ReadOnlySpan<byte> cbor, JsonBuilder builder, int depth)
     {
         ThrowIfTooLarge(builder);
-        var state = reader.PeekState();
-        switch (state)
+        var first = ReadHead(ref cbor, out var number);
+        var type = TypeOf(first);
+        switch (type)
         {
-            case CborReaderState.StartArray or CborReaderState.StartMap or CborReaderState.Tag when reader.CurrentDepth == JsonLimits.DepthMax:
+            case MajorType.Array or MajorType.Map or MajorType.Tag when depth == JsonLimits.DepthMax:
                 throw new InvalidDataException(JsonLimits.TooDeep);
-            case CborReaderState.StartArray:
-                ReadArray(reader, builder);
+            case MajorType.Array or MajorType.Map:
+                ReadContainer(ref cbor, builder, type == MajorType.Map, number, depth + 1);
                 break;
-            case CborReaderState.StartMap:
-                ReadObject(reader, builder);
+            case MajorType.Tag:
+                ReadTypedArray((ElementType)number, ReadString(ref cbor, MajorType.Bytes), builder);
                 break;
-            case CborReaderState.Tag:
-                ReadTypedArray((ElementType)reader.ReadTag(), reader.ReadDefiniteLengthByteString().Span, builder);
+            case MajorType.Text:
+                WriteString(Take(ref cbor, number), builder);
                 break;
-            case CborReaderState.TextString:
-                ReadString(reader, builder);
+            case MajorType.Unsigned:
+                builder.Integer(number);
                 break;
-            case CborReaderState.UnsignedInteger:
-                builder.Integer(reader.ReadUInt64());
+            case MajorType.Negative when number <= long.MaxValue:
+                builder.Integer(-1 - (long)number);
                 break;
-            case CborReaderState.NegativeInteger:
-                builder.Integer(reader.ReadInt64());
+            case MajorType.Simple when first is False or True:
+                builder.Boolean(first == True);
                 break;
-            case CborReaderState.HalfPrecisionFloat or CborReaderState.SinglePrecisionFloat or CborReaderState.DoublePrecisionFloat:
-                WriteFloat(reader.ReadDouble(), builder);
-                break;
-            case CborReaderState.Boolean:
-                builder.Boolean(reader.ReadBoolean());
-                break;
-            case CborReaderState.Null:
-                reader.ReadNull();
+            case MajorType.Simple when first == Null:
                 builder.Null();
                 break;
+            case MajorType.Simple when first == Float16:
+                WriteFloat((double)BitConverter.UInt16BitsToHalf((ushort)number), builder);
+                break;
+            case MajorType.Simple when first is Float32 or Float64:
+                WriteFloat(first == Float32 ? BitConverter.UInt32BitsToSingle((uint)number) : BitConverter.UInt64BitsToDouble(number), builder);
+                break;
             default:
-                throw new InvalidDataException($"JSON has no value of the CBOR kind {state}");
+                throw new InvalidDataException($"the CBOR item 0x{first:X2} is no JSON value");
         }
     }
 
-    private static void ReadArray(CborReader reader, JsonBuilder builder)
+    private static void ReadContainer(ref ReadOnlySpan<byte> cbor, JsonBuilder builder, bool isObject, ulong count, int depth)
     {
         var start = builder.Begin();
-        for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray;)
-            ReadValue(reader, builder);
-        reader.ReadEndArray();
-        builder.EndArray(start);
-    }
-
-    private static void ReadObject(CborReader reader, JsonBuilder builder)
-    {
-        var start = builder.Begin();
-        var members = 0;
-        for (reader.ReadStartMap(); reader.PeekState() != CborReaderState.EndMap; members++)
+        for (var left = count; left > 0; left--)
         {
-            ReadString(reader, builder);
-            ReadValue(reader, builder);
+            if (isObject)
+                WriteString(ReadString(ref cbor, MajorType.Text), builder);
+            ReadValue(ref cbor, builder, depth);
         }
 
-        reader.ReadEndMap();
-        builder.EndObject(start, members);
+        if (isObject)
+            builder.EndObject(start, (int)count);
+        else
+            builder.EndArray(start);
     }
 
-    private static void ReadString(CborReader reader, JsonBuilder builder)
+    private static MajorType TypeOf(byte first) => (MajorType)(first >> 5);
+
+    /// <summary>Returns an item's first byte, with the number that is its value, length or tag.</summary>
+    private static byte ReadHead(ref ReadOnlySpan<byte> cbor, out ulong number)
     {
-        var text = reader.ReadDefiniteLengthTextStringBytes().Span;
-        builder.String(Utf8.IsValid(text) ? text : throw new InvalidDataException("a string is not UTF-8"));
+        var first = Take(ref cbor, 1)[0];
+        var low = first & 0x1F;
+        if (low > LastSized)
+            throw new InvalidDataException("a CBOR item has no definite length");
+        number = low < FirstSized ? (ulong)low : 0;
+        foreach (var part in Take(ref cbor, low < FirstSized ? 0 : 1UL << (low - FirstSized)))
+            number = (number << 8) | part;
+        return first;
     }
+
+    private static ReadOnlySpan<byte> ReadString(scoped ref ReadOnlySpan<byte> cbor, MajorType type) =>
+        TypeOf(ReadHead(ref cbor, out var length)) == type ? Take(ref cbor, length) : throw new InvalidDataException($"a CBOR item of the type {type} is missing");
+
+    private static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> cbor, ulong length)
+    {
+        var taken = length <= (ulong)cbor.Length ? cbor[..(int)length] : throw new InvalidDataException("the CBOR ends early");
+        cbor = cbor[taken.Length..];
+        return taken;
+    }
+
+    private static void WriteString(ReadOnlySpan<byte> text, JsonBuilder builder) =>
+        builder.String(Utf8.IsValid(text) ? text : throw new InvalidDataException("a string is not UTF-8"));
 
     private static void ReadTypedArray(ElementType type, ReadOnlySpan<byte> bytes, JsonBuilder builder)
     {

@@ -26,7 +26,7 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
     {
         if (fields.Version < TextAndIndexVersion)
             throw new InvalidDataException($"version {fields.Version} is too old; load and save the file with Redis 8 first");
-        var content = fields.TakeMemory();
+        var content = fields.TakeString();
 
         // An early release named a search index here, which no later one uses.
         if (fields.Version == TextAndIndexVersion && fields.TakeNumber() > 0)
@@ -38,7 +38,7 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
         var parser = _parser ??= new JsonParser();
         try
         {
-            var isRead = fields.Version == CborVersion ? parser.TryParseCbor(content, out var value, out var error) : parser.TryParse(content.Span, out value, out error);
+            var isRead = fields.Version == CborVersion ? parser.TryParseCbor(content, out var value, out var error) : parser.TryParse(content, out value, out error);
             database.CreateJson(key, isRead ? value : throw new InvalidDataException(error));
         }
         finally

@@ -75,7 +75,7 @@ public sealed class JsonParser
     }
 
     /// <summary>Parses the CBOR in which Redis 8.8 saves a document.</summary>
-    internal bool TryParseCbor(ReadOnlyMemory<byte> cbor, out JsonValue value, [NotNullWhen(false)] out string? error)
+    internal bool TryParseCbor(ReadOnlySpan<byte> cbor, out JsonValue value, [NotNullWhen(false)] out string? error)
     {
         error = JsonCborReader.Read(cbor, Begin());
         return Finish(out value, ref error);

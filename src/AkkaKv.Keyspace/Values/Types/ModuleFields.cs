@@ -67,8 +67,6 @@ internal sealed class ModuleFields(int version)
 
     public ReadOnlySpan<byte> TakeString() => Take(ModuleFieldKind.String).Text;
 
-    public ReadOnlyMemory<byte> TakeMemory() => Take(ModuleFieldKind.String).Text;
-
     private (ModuleFieldKind Kind, ulong Bits, byte[] Text) Take(ModuleFieldKind kind) =>
         _fields.TryDequeue(out var field) && field.Kind == kind ? field : throw new InvalidDataException($"a field of the kind {kind} is missing");
 }
