@@ -17,6 +17,7 @@ internal static class FuzzTargets
         (RemotingTarget.TargetName, () => new RemotingTarget()),
         (HelloTarget.TargetName, () => new HelloTarget()),
         (AccessTarget.TargetName, () => new AccessTarget()),
+        (JsonTextTarget.TargetName, () => new JsonTextTarget()),
         (LuaTarget.TargetName, () => new LuaTarget()),
     ];
 
