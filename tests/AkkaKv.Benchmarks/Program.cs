@@ -1,6 +1,7 @@
 using AkkaKv.Benchmarks;
 using AkkaKv.Benchmarks.Backups;
 using AkkaKv.Benchmarks.Cache;
+using AkkaKv.Benchmarks.Documents;
 using AkkaKv.Benchmarks.Failover;
 using AkkaKv.Benchmarks.Footprint;
 using AkkaKv.Benchmarks.Latency;
@@ -24,6 +25,7 @@ const string usage =
     {SideBySideOptions.Usage}
     {LatencyOptions.Usage}
     {MemoryOptions.Usage}
+    {DocumentOptions.Usage}
     {FootprintOptions.Usage}
     {StartOptions.Usage}
     {CacheOptions.Usage}
@@ -53,6 +55,7 @@ try
         ["floor", var port] => FloorServer.Execute(int.Parse(port)),
         ["latency", .. var rest] => LatencyComparison.Execute(LatencyOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
+        ["documents", .. var rest] => DocumentComparison.Execute(DocumentOptions.Parse(rest)),
         ["rest", .. var rest] => RestProbe.Execute(FootprintOptions.Parse(rest)),
         ["pauses", .. var rest] => PauseProbe.Execute(FootprintOptions.Parse(rest)),
         ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),

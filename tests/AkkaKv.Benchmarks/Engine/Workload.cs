@@ -35,6 +35,9 @@ internal sealed record Workload(string Name, string[] Prepare, string[] Commands
         new("ZADD and ZPOPMIN, large", [$"ZADD zset 1 {Key}"], [$"ZADD zset 1 {Key}", "ZPOPMIN zset"]),
         new("ZADD and ZSCORE, small", ["ZADD zset 1 a 2 b 3 c"], ["ZADD zset 2 a", "ZSCORE zset b"]),
         new("ZRANGE of 10, large", [$"ZADD zset 1 {Key}"], ["ZRANGE zset 0 9", "ZRANGE zset -10 -1 REV"]),
+        new("JSON.SET and JSON.GET, small", ["""JSON.SET doc $ {"a":1,"b":{"c":[1,2.5]}}"""], ["JSON.SET doc $.b.c[0] 7", "JSON.GET doc $.b"]),
+        new("JSON.NUMINCRBY with a filter", ["""JSON.SET doc $ [{"n":1},{"n":2}]"""], ["JSON.NUMINCRBY doc $[?(@.n>0)].n 1"]),
+        new("BF.ADD and BF.EXISTS", [$"BF.ADD filter {Key}"], [$"BF.ADD filter {Key}", $"BF.EXISTS filter {Key}"]),
     ];
 
     private static string Repeat(string words) => string.Join(' ', Enumerable.Repeat(words, 10));

@@ -22,9 +22,16 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
     public static readonly Goal QuorumFailover = new("`kill -9` to the next acknowledged write with a quorum, median ms", 50);
     public static readonly Goal AsynchronousFailover = new("the same with asynchronous replication", 50);
     public static readonly Goal Pause = new("longest garbage-collector pause of a data node under load, ms", 5);
+    public static readonly Goal JsonRate = new("rate of JSON.GET and JSON.SET of a field in 1 KB / HGET and HSET", 0.7, IsMinimum: true);
+    public static readonly Goal LargeJsonRate = new("the same in 1 MB / in 1 KB", 0.34, IsMinimum: true);
+    public static readonly Goal JsonMemory = new("resident bytes of a 1 KB document / its text", 1.3);
+    public static readonly Goal BloomRate = new("rate of BF.ADD / SADD", 1, IsMinimum: true);
 
     public static readonly Goal[] All =
-        [RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover, AsynchronousFailover, Pause];
+    [
+        RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover, AsynchronousFailover, Pause,
+        JsonRate, LargeJsonRate, JsonMemory, BloomRate,
+    ];
 
     private string RowStart => $"| {What} | {(IsMinimum ? "at least" : "at most")} {Limit} |";
 

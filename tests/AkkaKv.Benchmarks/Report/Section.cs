@@ -17,6 +17,7 @@ internal sealed record Section(string Name, string Mode, string Full, string Smo
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),
         new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 13 --round-ms 30", MinutesMax: 6),
         new("memory", "memory --akkakv PATH", "--kinds strings,expiring,hashes,zset", "--kinds strings,expiring,hashes,zset --count 50000"),
+        new("documents", "documents --akkakv PATH", ""),
         new("rest", "rest --akkakv PATH", ""),
         new("quorum", "quorum --akkakv PATH", "--rounds 1 --seconds 1"),
         new("pauses", "pauses --akkakv PATH", "--seconds 10"),

@@ -1,0 +1,40 @@
+namespace AkkaKv.Benchmarks.Documents;
+
+/// <summary>The documents that are measured. They have no blanks, so that they are one word of a request.</summary>
+internal static class SampleDocuments
+{
+    /// <summary>Documents of 1 KB in one of 1 MB.</summary>
+    public const int RecordsInLarge = 1000;
+
+    /// <summary>Members of <see cref="Wide"/>.</summary>
+    public const int WideMembers = 25_000;
+
+    /// <summary>The field that requests read and write: a string in the middle of <see cref="Record"/>.</summary>
+    public const string Field = "field20";
+
+    private static readonly (string Name, string Value)[] Fields = [.. Enumerable.Range(0, 40).Select(number => ($"field{number:D2}", (number % 4) switch
+    {
+        0 => "\"sixteen-letters-\"",
+        1 => $"{number * 1013}",
+        2 => $"{number}.25",
+        _ => "\"a-text-of-thirty-one-characters\"",
+    }))];
+
+    /// <summary>An object of 1 KB with strings, integers and decimals.</summary>
+    public static string Record { get; } = $"{{{string.Join(',', Fields.Select(member => $"\"{member.Name}\":{member.Value}"))}}}";
+
+    /// <summary>The arguments of an HSET that makes a hash of the same fields.</summary>
+    public static string RecordAsHash => string.Join(' ', Fields.Select(member => $"{member.Name} {member.Value.Trim('"')}"));
+
+    /// <summary>An object of 1 MB whose members are records.</summary>
+    public static string Nested => $"{{{string.Join(',', Enumerable.Range(0, RecordsInLarge).Select(number => $"\"item{number:D12}\":{Record}"))}}}";
+
+    /// <summary>An array of 1 MB whose elements are records.</summary>
+    public static string List => $"[{string.Join(',', Enumerable.Repeat(Record, RecordsInLarge))}]";
+
+    /// <summary>An object of 1 MB whose members are short strings.</summary>
+    public static string Wide => $"{{{string.Join(',', Enumerable.Range(0, WideMembers).Select(number => $"\"member{number:D12}\":\"sixteen-letters-\""))}}}";
+
+    /// <summary>An array of 1 KB with short decimals, which is the hardest case for a binary form.</summary>
+    public static string Decimals => $"[{string.Join(',', Enumerable.Range(0, 204).Select(number => $"{number % 10}.{11 + (number % 8)}"))}]";
+}
