@@ -1,15 +1,35 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
-/// <summary>The operations of count-min sketches.</summary>
+/// <summary>The operations of count-min sketches. Files hold the width, the depth, the total, and the counters as one string.</summary>
 internal sealed class CountMinOperations() : ModuleOperations("CMSk-TYPE", version: 0)
 {
     public override DataType Type => DataType.CountMin;
 
-    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        var (width, depth, total) = ((long)fields.TakeNumber(), (long)fields.TakeNumber(), (long)fields.TakeNumber());
+        var counters = fields.TakeString();
+        if (!CountMinView.Allows(width, depth))
+            throw new InvalidDataException($"a count-min sketch of width {(ulong)width} and depth {(ulong)depth} is outside the limits");
+        if (counters.Length != width * depth * sizeof(uint))
+            throw new InvalidDataException("the counters of a count-min sketch do not match its width and depth");
 
-    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+        var sketch = CountMinEditor.Create(database, key, (int)width, (int)depth);
+        sketch.Head.Total = total;
+        counters.CopyTo(MemoryMarshal.AsBytes(sketch.Counters));
+    }
 
-    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+    internal override void Digest(Entry entry, ref ValueDigest digest) => digest.Mix(entry.Block.Value);
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+    {
+        var sketch = new CountMinView(entry);
+        fields.Number((ulong)sketch.Width);
+        fields.Number((ulong)sketch.Depth);
+        fields.Number((ulong)sketch.Total);
+        fields.String(MemoryMarshal.AsBytes(sketch.Counters));
+    }
 }

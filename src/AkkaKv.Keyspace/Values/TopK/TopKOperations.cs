@@ -1,15 +1,98 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>The operations of top-k lists.</summary>
+/// <summary>
+/// The operations of top-k lists. Files hold k, the width, the depth, the decay, the buckets as one string, the leaders as another, and then each
+/// leader's item with a zero byte behind it.
+/// </summary>
 internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 0)
 {
     public override DataType Type => DataType.TopK;
 
-    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        var (k, width, depth, decay) = ((long)fields.TakeNumber(), (long)fields.TakeNumber(), (long)fields.TakeNumber(), fields.TakeDouble());
+        if (!TopKView.Allows(k, width, depth) || decay is not (> 0 and <= 1))
+            throw new InvalidDataException("the dimensions or the decay of a top-k list are outside the limits");
+        var buckets = fields.TakeString();
+        var image = fields.TakeString();
+        if (buckets.Length != width * depth * TopKBucket.Size || image.Length != k * SavedLeader.Size)
+            throw new InvalidDataException("the buckets or the heap of a top-k list do not match its dimensions");
 
-    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+        // The lengths in the image are ignored: Redis saves an item only up to its first zero byte.
+        var lengths = new int[k];
+        var text = TakeItems(fields, lengths);
+        var list = TopKEditor.Create(database, key, (int)k, (int)width, (int)depth, decay, text.Length);
+        var leaders = MemoryMarshal.Cast<byte, SavedLeader>(image);
+        buckets.CopyTo(MemoryMarshal.AsBytes(list.Buckets));
+        list.Head.Additions = leaders[0].Padding;
+        for (var place = 0; place < k; place++)
+            list.Put(place, text.Slice(list.Head.TextEnd, lengths[place]), leaders[place].Fingerprint, leaders[place].Count);
+    }
 
-    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        // Where the items lie in the text is no part of the content.
+        var list = new TopKView(entry);
+        var head = list.Head with { TextEnd = 0 };
+        digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHead>(in head)));
+        digest.Mix(MemoryMarshal.AsBytes(list.Buckets));
+        for (var place = 0; place < list.K; place++)
+        {
+            var leader = list.Leaders[place] with { TextStart = 0 };
+            digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKLeader>(in leader)));
+            digest.Mix(list.ItemAt(place));
+        }
+    }
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+    {
+        var list = new TopKView(entry);
+        fields.Number((ulong)list.K);
+        fields.Number((ulong)list.Width);
+        fields.Number((ulong)list.Depth);
+        fields.Double(list.Decay);
+        fields.String(MemoryMarshal.AsBytes(list.Buckets));
+
+        using var image = new Borrowed<SavedLeader>(list.K);
+        var longest = 0;
+        for (var place = 0; place < list.K; place++)
+        {
+            var leader = list.Leaders[place];
+            image.Span[place] = new SavedLeader(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
+            longest = Math.Max(longest, leader.Length);
+        }
+
+        image.Span[0].Padding = list.Head.Additions;
+        fields.String(MemoryMarshal.AsBytes(image.Span));
+
+        using var terminated = new Borrowed<byte>(longest + 1);
+        for (var place = 0; place < list.K; place++)
+        {
+            var item = list.ItemAt(place);
+            item.CopyTo(terminated.Span);
+            terminated.Span[item.Length] = 0;
+            fields.String(terminated.Span[..(item.Length + 1)]);
+        }
+    }
+
+    /// <summary>Returns the items one behind the other, and fills in their lengths.</summary>
+    private static ReadOnlySpan<byte> TakeItems(ModuleFields fields, int[] lengths)
+    {
+        var text = new List<byte>();
+        for (var place = 0; place < lengths.Length; place++)
+        {
+            if (fields.TakeString() is not [.. var item, 0])
+                throw new InvalidDataException("an item of a top-k list does not end in a zero byte");
+            if (item.Length > TopKView.ItemBytesMax - text.Count)
+                throw new InvalidDataException($"the items of a top-k list have more than {TopKView.ItemBytesMax} bytes");
+            text.AddRange(item);
+            lengths[place] = item.Length;
+        }
+
+        return CollectionsMarshal.AsSpan(text);
+    }
 }

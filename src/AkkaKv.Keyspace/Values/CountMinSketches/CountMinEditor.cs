@@ -1,0 +1,101 @@
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.CountMinSketches;
+
+/// <summary>A sketch that takes part in a merge, and the factor of its counters.</summary>
+public readonly record struct WeightedSketch(Entry Entry, long Weight);
+
+/// <summary>Changes a count-min sketch. Its size never changes, so entries stay valid.</summary>
+public readonly ref struct CountMinEditor
+{
+    // A merge sums this many counters at a time, so that it needs no second sketch and reads each source in order.
+    private const int MergeStride = 256;
+
+    private readonly ValuePlace _place;
+
+    /// <summary>The sketch of an entry of the database.</summary>
+    public CountMinEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+
+    private CountMinView View => new(_place.Entry);
+
+    /// <summary>Adds a key, which must not be there, with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
+    public static CountMinView Create(Database database, ReadOnlySpan<byte> key, int width, int depth)
+    {
+        var sketch = new CountMinView(FlatValue.Create(database, key, DataType.CountMin, CountMinView.SizeOf(width, depth)).Entry);
+        sketch.Head = new CountMinHead(width, depth, Total: 0);
+        return sketch;
+    }
+
+    /// <summary>Counts an item and returns its new estimate. Counters stop at <see cref="uint.MaxValue"/>.</summary>
+    /// <param name="item">The item.</param>
+    /// <param name="increment">Not negative.</param>
+    public uint Add(ReadOnlySpan<byte> item, long increment)
+    {
+        _place.BeginChange();
+        var sketch = View;
+        var least = uint.MaxValue;
+        for (var row = 0; row < sketch.Depth; row++)
+        {
+            ref var counter = ref sketch.CounterOf(item, row);
+            counter = (uint)Math.Min(counter + (ulong)increment, uint.MaxValue);
+            least = Math.Min(least, counter);
+        }
+
+        sketch.Head.Total += increment;
+        return least;
+    }
+
+    /// <summary>
+    /// Replaces the content by the weighted sum of sketches of the same dimensions, which may include this one. False, and nothing changed, if a
+    /// counter or the total would be negative or too large.
+    /// </summary>
+    public bool TryMerge(ReadOnlySpan<WeightedSketch> sources)
+    {
+        var total = 0L;
+        foreach (var source in sources)
+        {
+            if (!TryAddProduct(ref total, (ulong)new CountMinView(source.Entry).Total, source.Weight))
+                return false;
+        }
+
+        if (total < 0 || !TrySumCounters(sources, store: false))
+            return false;
+        _place.BeginChange();
+        View.Head.Total = total;
+        return TrySumCounters(sources, store: true);
+    }
+
+    private static bool TryAddProduct(ref long sum, ulong count, long weight)
+    {
+        var exact = sum + ((Int128)count * weight);
+        sum = (long)exact;
+        return exact == sum;
+    }
+
+    private bool TrySumCounters(ReadOnlySpan<WeightedSketch> sources, bool store)
+    {
+        var target = View.Counters;
+        Span<long> room = stackalloc long[MergeStride];
+        for (var start = 0; start < target.Length; start += MergeStride)
+        {
+            var sums = room[..Math.Min(MergeStride, target.Length - start)];
+            sums.Clear();
+            foreach (var (entry, weight) in sources)
+            {
+                var counters = new CountMinView(entry).Counters.Slice(start, sums.Length);
+                for (var index = 0; index < sums.Length; index++)
+                {
+                    if (!TryAddProduct(ref sums[index], counters[index], weight))
+                        return false;
+                }
+            }
+
+            if (sums.ContainsAnyExceptInRange(0, uint.MaxValue))
+                return false;
+            for (var index = 0; store && index < sums.Length; index++)
+                target[start + index] = (uint)sums[index];
+        }
+
+        return true;
+    }
+}

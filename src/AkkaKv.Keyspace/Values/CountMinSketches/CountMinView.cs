@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.CountMinSketches;
+
+/// <summary>The start of a count-min sketch in memory. The counters follow it, row by row.</summary>
+internal record struct CountMinHead(int Width, int Depth, long Total)
+{
+    public const int Size = 16;
+}
+
+/// <summary>Reads a count-min sketch (Cormode and Muthukrishnan): an item has one counter in each row, and the least of them estimates its count.</summary>
+public readonly ref struct CountMinView
+{
+    /// <summary>Most counters of a sketch: 500 MB, so that its DUMP fits one argument.</summary>
+    public const int CountersMax = 500 * 1024 * 1024 / sizeof(uint);
+
+    /// <summary>Most rows. Every item is hashed once for each; the least probability of an error that can be asked for needs 149.</summary>
+    public const int DepthMax = 65_536;
+
+    private readonly Span<byte> _bytes;
+
+    /// <summary>The sketch of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public CountMinView(Entry entry) => _bytes = entry.Block.Value;
+
+    /// <summary>Counters in a row.</summary>
+    public int Width => Head.Width;
+
+    /// <summary>Number of rows.</summary>
+    public int Depth => Head.Depth;
+
+    /// <summary>The sum of all increments. It wraps around, as in Redis.</summary>
+    public long Total => Head.Total;
+
+    internal ref CountMinHead Head => ref MemoryMarshal.AsRef<CountMinHead>(_bytes);
+
+    internal Span<uint> Counters => MemoryMarshal.Cast<byte, uint>(_bytes[CountMinHead.Size..]);
+
+    /// <summary>Whether a sketch of these dimensions is within the limits.</summary>
+    public static bool Allows(long width, long depth) => width >= 1 && depth is >= 1 and <= DepthMax && width <= CountersMax / depth;
+
+    /// <summary>Bytes of a sketch that is within the limits.</summary>
+    public static int SizeOf(int width, int depth) => CountMinHead.Size + (width * depth * sizeof(uint));
+
+    /// <summary>The estimated count of an item, which is never too low unless it is <see cref="uint.MaxValue"/>.</summary>
+    public uint Estimate(ReadOnlySpan<byte> item)
+    {
+        var least = uint.MaxValue;
+        for (var row = 0; row < Depth; row++)
+            least = Math.Min(least, CounterOf(item, row));
+        return least;
+    }
+
+    internal ref uint CounterOf(ReadOnlySpan<byte> item, int row) => ref Counters[(row * Width) + (int)(MurmurHash2.Of(item, (uint)row) % (uint)Width)];
+}

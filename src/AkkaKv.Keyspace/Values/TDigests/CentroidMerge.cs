@@ -1,0 +1,88 @@
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.TDigests;
+
+/// <summary>Adds a batch to the centroids of a merging t-digest (Dunning and Ertl), with the size limit that Redis uses.</summary>
+internal static class CentroidMerge
+{
+    /// <summary>How many centroids the next batch may have.</summary>
+    public static int BatchLimit(in TDigestHead head, int count) => Math.Max(1, head.Capacity - 1 - count);
+
+    /// <summary>Returns the new number of centroids.</summary>
+    /// <param name="head">The digest's head, which is brought up to date.</param>
+    /// <param name="centroids">The digest's centroids, with room for exactly the batch behind them.</param>
+    /// <param name="batch">Ordered by mean, and not empty.</param>
+    public static int Add(ref TDigestHead head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
+    {
+        var added = Interleave(centroids, batch);
+        head.Weight += added;
+        head.Min = Math.Min(head.Min, batch[0].Mean);
+        head.Max = Math.Max(head.Max, batch[^1].Mean);
+
+        double total = head.Weight;
+        var scale = head.Compression / (2 * Math.PI * total * PortableMath.Log(total));
+        var count = Combine(centroids, total, scale);
+
+        // A tiny compression with a huge weight can leave more centroids than Redis could load.
+        while (count >= head.Capacity - 1)
+            count = Combine(centroids[..count], total, scale /= 2);
+
+        if (count < centroids.Length)
+            (head.Compressions, head.UnmergedCount, head.UnmergedWeight) = (head.Compressions + 1, 0, 0);
+        else
+            (head.UnmergedCount, head.UnmergedWeight) = (head.UnmergedCount + batch.Length, head.UnmergedWeight + added);
+        return count;
+    }
+
+    /// <summary>The point at <paramref name="share"/> of the way between two numbers whose difference may be too large for a double.</summary>
+    public static double Between(double low, double high, double share) => Math.Clamp((low * (1 - share)) + (high * share), low, high);
+
+    /// <summary>Merges from the back, so that it needs no other memory. Returns the weight of the batch.</summary>
+    private static long Interleave(Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
+    {
+        var remaining = centroids.Length - batch.Length;
+        var weight = 0L;
+        for (var index = batch.Length - 1; index >= 0; index--)
+        {
+            var end = remaining;
+            while (remaining > 0 && centroids[remaining - 1].Mean > batch[index].Mean)
+                remaining--;
+            centroids[remaining..end].CopyTo(centroids[(remaining + index + 1)..]);
+            centroids[remaining + index] = batch[index];
+            weight += (long)batch[index].Weight;
+        }
+
+        return weight;
+    }
+
+    /// <summary>
+    /// From left to right, a centroid takes in the next one while its weight times <paramref name="scale"/> stays within q(1 - q) at both of its
+    /// edges. So centroids are small near the ends, and the first and the last are never combined.
+    /// </summary>
+    private static int Combine(Span<Centroid> centroids, double total, double scale)
+    {
+        var count = 0;
+        var (mean, weight, before) = (centroids[0].Mean, centroids[0].Weight, 0.0);
+        foreach (var next in centroids[1..])
+        {
+            var joined = weight + next.Weight;
+            var size = joined * scale;
+            if (size <= SizeLimit(before / total) && size <= SizeLimit((before + joined) / total))
+            {
+                var moved = mean + ((next.Mean - mean) * next.Weight / joined);
+                mean = double.IsFinite(moved) ? Math.Min(moved, next.Mean) : Between(mean, next.Mean, next.Weight / joined);
+                weight = joined;
+            }
+            else
+            {
+                centroids[count++] = new Centroid(mean, weight, before);
+                (mean, weight, before) = (next.Mean, next.Weight, before + weight);
+            }
+        }
+
+        centroids[count] = new Centroid(mean, weight, before);
+        return count + 1;
+    }
+
+    private static double SizeLimit(double quantile) => quantile * (1 - quantile);
+}

@@ -1,0 +1,122 @@
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.TDigests;
+
+/// <summary>Changes a t-digest.</summary>
+/// <remarks>
+/// Redis buffers new values and compresses them whenever the digest is read or saved, so its content depends on who looked at it, and its files have
+/// no place for the buffer. Here every write ends compressed, as if Redis were read after it. Reads and saves then change nothing and sort nothing,
+/// and a saved digest is the whole state. The price is one pass over the centroids for each command that writes.
+/// </remarks>
+public readonly ref struct TDigestEditor
+{
+    private readonly ValuePlace _place;
+
+    /// <summary>The digest of an entry of the database.</summary>
+    public TDigestEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+
+    private TDigestView View => new(_place.Entry);
+
+    /// <summary>Adds a key, which must not be there, with an empty digest.</summary>
+    /// <param name="database">The database.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="compression">From 1 to <see cref="TDigestView.CompressionMax"/>.</param>
+    public static void Create(Database database, ReadOnlySpan<byte> key, int compression) => Store(database, key, TDigestHead.Empty(compression), []);
+
+    /// <summary>The most bytes that the result of <see cref="Merge"/> can have.</summary>
+    public static int MergedSizeMax(int compression, ReadOnlySpan<Entry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
+
+    /// <summary>Gives a key, which is missing or holds a digest, the observations of <paramref name="sources"/>. It may be among them.</summary>
+    /// <returns>False, and nothing changed, if there are more than <see cref="TDigestView.ObservationsMax"/>.</returns>
+    public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
+    {
+        var head = TDigestHead.Empty(compression);
+        using var merged = new Borrowed<Centroid>(MergedCountMax(compression, sources));
+        var count = 0;
+        foreach (var entry in sources)
+        {
+            var source = new TDigestView(entry);
+            if (source.Observations > TDigestView.ObservationsMax - head.Weight)
+                return false;
+            (head.UnmergedCount, head.UnmergedWeight) = (0, 0);
+            for (var rest = source.Centroids; !rest.IsEmpty;)
+            {
+                var length = Math.Min(rest.Length, CentroidMerge.BatchLimit(head, count));
+                count = CentroidMerge.Add(ref head, merged.Span[..(count + length)], rest[..length]);
+                rest = rest[length..];
+            }
+
+            (head.Min, head.Max) = (Math.Min(head.Min, source.Head.Min), Math.Max(head.Max, source.Head.Max));
+        }
+
+        Store(database, key, head, merged.Span[..count]);
+        return true;
+    }
+
+    /// <summary>Adds finite values, and leaves them in another order. The digest must not exceed <see cref="TDigestView.ObservationsMax"/> with them.</summary>
+    public void Add(Span<double> values)
+    {
+        _place.BeginChange();
+
+        // All memory is taken first, so that nothing has changed if there is none.
+        var count = View.Centroids.Length;
+        var batchMax = Math.Min(values.Length, View.Capacity);
+        using var room = new Borrowed<Centroid>(batchMax);
+        _place.Resize(TDigestView.SizeOf(Math.Min(count + batchMax, View.Capacity + 1)));
+        var digest = View;
+        while (!values.IsEmpty)
+        {
+            var batch = room.Span[..Math.Min(values.Length, CentroidMerge.BatchLimit(digest.Head, count))];
+            values[..batch.Length].Sort();
+            for (var index = 0; index < batch.Length; index++)
+                batch[index] = new Centroid(values[index], Weight: 1);
+            count = CentroidMerge.Add(ref digest.Head, digest.Centroids[..(count + batch.Length)], batch);
+            values = values[batch.Length..];
+        }
+
+        Truncate(count);
+    }
+
+    /// <summary>Forgets all observations.</summary>
+    public void Reset()
+    {
+        _place.BeginChange();
+        View.Head = TDigestHead.Empty(View.Compression);
+        Truncate(0);
+    }
+
+    /// <summary>Gives a key, which is missing or holds a digest, this content and no expiry.</summary>
+    internal static void Store(Database database, ReadOnlySpan<byte> key, in TDigestHead head, ReadOnlySpan<Centroid> centroids)
+    {
+        var digest = new TDigestView(FlatValue.Create(database, key, DataType.TDigest, TDigestView.SizeOf(centroids.Length)).Entry);
+        digest.Head = head;
+        centroids.CopyTo(digest.Centroids);
+    }
+
+    private static int MergedCountMax(int compression, ReadOnlySpan<Entry> sources)
+    {
+        var count = 0L;
+        foreach (var entry in sources)
+            count += new TDigestView(entry).Centroids.Length;
+        return (int)Math.Min(count, TDigestHead.Empty(compression).Capacity);
+    }
+
+    /// <summary>The length of the value is the number of centroids, so it is set before a smaller block is sought, which may fail.</summary>
+    private void Truncate(int count)
+    {
+        var length = TDigestView.SizeOf(count);
+        _place.Block.SetValueLength(length);
+        if (ValuePlace.IsWorthKeeping(_place.Block, length))
+            return;
+        try
+        {
+            using var content = new Borrowed<byte>(length);
+            _place.Bytes.CopyTo(content.Span);
+            _place.Convert(ValueLayout.Packed, content.Span);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The change is complete, and the larger block serves as well.
+        }
+    }
+}

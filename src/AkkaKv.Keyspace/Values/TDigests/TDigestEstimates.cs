@@ -1,0 +1,115 @@
+namespace AkkaKv.Keyspace.Values.TDigests;
+
+/// <summary>
+/// What a t-digest says about its observations; NaN if it has none. As in Redis, ranks and values are interpolated between the means of neighbouring
+/// centroids, except that a centroid of one observation is exact, and so are the least and the greatest observation.
+/// </summary>
+public static class TDigestEstimates
+{
+    /// <summary>The value below which this fraction of the observations lies, from 0 to 1.</summary>
+    public static double Quantile(this TDigestView digest, double fraction)
+    {
+        var centroids = digest.Centroids;
+        if (centroids.Length <= 1)
+            return centroids.IsEmpty ? double.NaN : centroids[0].Mean;
+
+        double total = digest.Observations;
+        var rank = fraction * total;
+        var (first, last) = (centroids[0], centroids[^1]);
+        if (rank < 1)
+            return digest.Min;
+        if (rank < first.Middle)
+            return CentroidMerge.Between(digest.Min, first.Mean, (rank - 1) / (first.Middle - 1));
+        if (rank >= total - 1)
+            return digest.Max;
+        if (rank >= last.Middle)
+            return CentroidMerge.Between(last.Mean, digest.Max, (rank - last.Middle) / (total - 1 - last.Middle));
+
+        var next = CountWhile(centroids, rank, static (centroid, rank) => centroid.Middle <= rank);
+        var (left, right) = (centroids[next - 1], centroids[next]);
+        var (fromLeft, toRight) = (rank - left.Middle - ExactHalf(left), right.Middle - rank - ExactHalf(right));
+        if (fromLeft < 0)
+            return left.Mean;
+        if (toRight <= 0)
+            return right.Mean;
+        var value = ((left.Mean * toRight) + (right.Mean * fromLeft)) / (toRight + fromLeft);
+        return double.IsFinite(value) ? Math.Clamp(value, left.Mean, right.Mean) : CentroidMerge.Between(left.Mean, right.Mean, fromLeft / (toRight + fromLeft));
+    }
+
+    /// <summary>The fraction of the observations that are less than a value, with half of those that equal it.</summary>
+    public static double FractionBelow(this TDigestView digest, double value)
+    {
+        var centroids = digest.Centroids;
+        if (centroids.IsEmpty)
+            return double.NaN;
+        if (value < digest.Min || value > digest.Max)
+            return value < digest.Min ? 0 : 1;
+        if (centroids.Length == 1)
+            return 0.5;
+
+        double total = digest.Observations;
+        var (first, last) = (centroids[0], centroids[^1]);
+        if (value < first.Mean)
+            return WeightInTail(value, digest.Min, first) / total;
+        if (value > last.Mean)
+            return 1 - (WeightInTail(value, digest.Max, last) / total);
+
+        var next = CountWhile(centroids, value, static (centroid, value) => centroid.Mean < value);
+        var right = centroids[next];
+        if (right.Mean == value)
+        {
+            if (next == centroids.Length - 1)
+                return 1 - (0.5 / total);
+            var lastEqual = centroids[CountWhile(centroids, value, static (centroid, value) => centroid.Mean <= value) - 1];
+            return (right.Before + ((lastEqual.Before + lastEqual.Weight - right.Before) / 2)) / total;
+        }
+
+        var left = centroids[next - 1];
+        var start = left.Middle + ExactHalf(left);
+        return (start + Scale(right.Middle - ExactHalf(right) - start, left.Mean, value, right.Mean)) / total;
+    }
+
+    /// <summary>The mean of the observations between two fractions, of which the first is the lower.</summary>
+    public static double TrimmedMean(this TDigestView digest, double lowFraction, double highFraction)
+    {
+        var centroids = digest.Centroids;
+        if (centroids.Length <= 1)
+            return centroids.IsEmpty ? double.NaN : centroids[0].Mean;
+
+        var (low, high) = (Math.Floor(digest.Observations * lowFraction), Math.Ceiling(digest.Observations * highFraction));
+        var (sum, weight) = (0.0, 0.0);
+        foreach (var centroid in centroids)
+        {
+            var included = Math.Min(centroid.Before + centroid.Weight, high) - Math.Max(centroid.Before, low);
+            if (included > 0)
+                (sum, weight) = (sum + (centroid.Mean * included), weight + included);
+        }
+
+        return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;
+    }
+
+    /// <summary>A single observation holds half a rank on either side of its middle, where nothing is interpolated.</summary>
+    private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
+
+    /// <summary>The weight between the least or greatest observation and a value that lies before the outermost mean.</summary>
+    private static double WeightInTail(double value, double extreme, Centroid outermost) =>
+        value == extreme ? 0.5 : 1 + Scale((outermost.Weight / 2) - 1, extreme, value, outermost.Mean);
+
+    /// <summary>The part of <paramref name="weight"/> that corresponds to how far a value is on the way between two others.</summary>
+    private static double Scale(double weight, double from, double value, double to) => double.IsFinite(weight * (to - from))
+        ? weight * (value - from) / (to - from)
+        : weight * (((value / 2) - (from / 2)) / ((to / 2) - (from / 2)));
+
+    /// <summary>The length of the prefix for which a condition holds, by binary search.</summary>
+    private static int CountWhile(ReadOnlySpan<Centroid> centroids, double bound, Func<Centroid, double, bool> holds)
+    {
+        var (low, high) = (0, centroids.Length);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = holds(centroids[middle], bound) ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+}

@@ -1,0 +1,44 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.TDigests;
+
+/// <summary>The start of a t-digest in memory. The centroids follow it, ordered by their means.</summary>
+[StructLayout(LayoutKind.Sequential, Size = Size)]
+internal struct TDigestHead
+{
+    public const int Size = 48;
+
+    public double Min;
+    public double Max;
+
+    /// <summary>Number of observations.</summary>
+    public long Weight;
+
+    /// <summary>Number of passes that have combined centroids.</summary>
+    public long Compressions;
+
+    /// <summary>The weight of <see cref="UnmergedCount"/> centroids.</summary>
+    public long UnmergedWeight;
+
+    /// <summary>Centroids that came since the last compression. Only TDIGEST.INFO may depend on it: as in Redis, it is zero after loading.</summary>
+    public int UnmergedCount;
+
+    public int Compression;
+
+    /// <summary>How many centroids and buffered values Redis has room for. Batches are cut by it, so that they are combined as there.</summary>
+    public readonly int Capacity => (6 * Compression) + 10;
+
+    public static TDigestHead Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };
+}
+
+/// <summary>Neighbouring observations, of which only the mean and the number are kept.</summary>
+/// <param name="Mean">Their mean.</param>
+/// <param name="Weight">Their number.</param>
+/// <param name="Before">The weight of all earlier centroids, by which a rank is found without a scan.</param>
+internal record struct Centroid(double Mean, double Weight, double Before = 0)
+{
+    public const int Size = 24;
+
+    /// <summary>The rank that the mean stands for.</summary>
+    public readonly double Middle => Before + (Weight / 2);
+}

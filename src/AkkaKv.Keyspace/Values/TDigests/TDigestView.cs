@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.TDigests;
+
+/// <summary>Reads a t-digest. Nothing here changes it; see <see cref="TDigestEditor"/>. The estimates are in <see cref="TDigestEstimates"/>.</summary>
+public readonly ref struct TDigestView
+{
+    /// <summary>Highest compression. A digest has about half as many centroids as its compression, and at most six times as many.</summary>
+    public const int CompressionMax = 1_000_000;
+
+    /// <summary>Most observations. Files hold weights as doubles, which count exactly up to here.</summary>
+    public const long ObservationsMax = 1L << 53;
+
+    private readonly Span<byte> _bytes;
+
+    /// <summary>The digest of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public TDigestView(Entry entry) => _bytes = entry.Block.Value;
+
+    /// <summary>The higher it is, the smaller are the centroids.</summary>
+    public int Compression => Head.Compression;
+
+    /// <summary>The number of centroids that Redis reserves memory for. Here only those in use take memory.</summary>
+    public int Capacity => Head.Capacity;
+
+    /// <summary>Number of values that were added.</summary>
+    public long Observations => Head.Weight;
+
+    /// <summary>Number of times that centroids were combined.</summary>
+    public long Compressions => Head.Compressions;
+
+    /// <summary>The centroids that the last compression left, or that were loaded.</summary>
+    public (int Count, long Weight) Merged => (Centroids.Length - Head.UnmergedCount, Head.Weight - Head.UnmergedWeight);
+
+    /// <summary>The centroids that came later.</summary>
+    public (int Count, long Weight) Unmerged => (Head.UnmergedCount, Head.UnmergedWeight);
+
+    /// <summary>The least observation; NaN if there is none.</summary>
+    public double Min => Observations == 0 ? double.NaN : Head.Min;
+
+    /// <summary>The greatest observation; NaN if there is none.</summary>
+    public double Max => Observations == 0 ? double.NaN : Head.Max;
+
+    internal ref TDigestHead Head => ref MemoryMarshal.AsRef<TDigestHead>(_bytes);
+
+    internal Span<Centroid> Centroids => MemoryMarshal.Cast<byte, Centroid>(_bytes[TDigestHead.Size..]);
+
+    internal static int SizeOf(int centroids) => TDigestHead.Size + (centroids * Centroid.Size);
+}

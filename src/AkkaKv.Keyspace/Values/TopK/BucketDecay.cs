@@ -1,0 +1,82 @@
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.TopK;
+
+/// <summary>
+/// What one addition does to buckets that other items hold. Each unit of the increment is a try that lowers the bucket's count by one, with the
+/// probability of the decay to the power of the count.
+/// </summary>
+/// <remarks>
+/// The random numbers follow from the item and from the list's count of additions, which is saved with the value. So the command is its own effect:
+/// a replica draws the same numbers, wherever its snapshot began. That count also moves when no bucket does, so a repeated try gets a new number.
+/// </remarks>
+internal struct BucketDecay(double decay, uint additions, uint fingerprint)
+{
+    // Further decrements take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.
+    private const int DrawnDecrementsMax = 16;
+
+    // Increments are below two to the power of this.
+    private const int IncrementBits = 17;
+
+    // Below this, 1 - p loses too many digits, and -p is as good as its logarithm.
+    private const double TinyProbability = 1e-8;
+
+    private ulong _state = ((ulong)additions << 32) | fingerprint;
+
+    /// <summary>Lowers a count. If it reaches zero, returns the count with which the new item takes the bucket: the tries from the last decrement on.</summary>
+    public uint Apply(ref uint count, uint tries)
+    {
+        for (var drawn = 0; drawn < DrawnDecrementsMax; drawn++)
+        {
+            var needed = DrawTries(PortableMath.Power(decay, count), tries);
+            if (needed > tries)
+                return 0;
+            tries -= (uint)needed;
+            if (--count == 0)
+                return tries + 1;
+            if (tries == 0)
+                return 0;
+        }
+
+        return ApplyExpected(ref count, tries);
+    }
+
+    /// <summary>The number of tries up to the first success, from the geometric distribution; infinite if it is clearly above <paramref name="available"/>.</summary>
+    private double DrawTries(double probability, uint available)
+    {
+        var uniform = NextUniform();
+        if (uniform < probability)
+            return 1;
+        if (uniform >= probability * available)
+            return double.PositiveInfinity;
+        var logOfFailure = probability < TinyProbability ? -probability : PortableMath.Log(1 - probability);
+        return Math.Floor(PortableMath.Log(1 - uniform) / logOfFailure) + 1;
+    }
+
+    private readonly uint ApplyExpected(ref uint count, double tries)
+    {
+        // The next n decrements are expected to take (1 + decay + … + decay^(n-1)) / decay^count tries. These are the sums for n = 1, 2, 4, …
+        Span<double> sums = stackalloc double[IncrementBits];
+        var (sum, power) = (1.0, decay);
+        for (var bit = 0; bit < IncrementBits; bit++, sum *= 1 + power, power *= power)
+            sums[bit] = sum;
+
+        for (var bit = IncrementBits - 1; bit >= 0; bit--)
+        {
+            var needed = 1u << bit <= count ? sums[bit] / PortableMath.Power(decay, count) : double.PositiveInfinity;
+            if (needed <= tries)
+                (count, tries) = (count - (1u << bit), tries - needed);
+        }
+
+        return count == 0 ? (uint)tries + 1 : 0;
+    }
+
+    /// <summary>SplitMix64, as a number from 0 to below 1.</summary>
+    private double NextUniform()
+    {
+        var bits = _state += 0x9E3779B97F4A7C15;
+        bits = (bits ^ (bits >> 30)) * 0xBF58476D1CE4E5B9;
+        bits = (bits ^ (bits >> 27)) * 0x94D049BB133111EB;
+        return (long)((bits ^ (bits >> 31)) >> 11) / (double)(1L << 53);
+    }
+}

@@ -1,0 +1,128 @@
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.TopK;
+
+/// <summary>Changes a top-k list.</summary>
+public readonly ref struct TopKEditor
+{
+    /// <summary>Largest increment, as in Redis.</summary>
+    public const int IncrementMax = 100_000;
+
+    private const int SpareTextMin = 64;
+
+    private readonly ValuePlace _place;
+
+    /// <summary>The list of an entry of the database.</summary>
+    public TopKEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+
+    private TopKView View => new(_place.Entry);
+
+    /// <summary>Adds a key, which must not be there, with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
+    public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
+    {
+        var list = new TopKView(FlatValue.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
+        list.Head = new TopKHead { K = k, Width = width, Depth = depth, Decay = decay };
+        return list;
+    }
+
+    /// <summary>Counts an item. Returns whether it has pushed another one off the list.</summary>
+    /// <param name="item">With the listed items at most <see cref="TopKView.ItemBytesMax"/> bytes.</param>
+    /// <param name="increment">At most <see cref="IncrementMax"/>.</param>
+    /// <param name="expelled">The other item; valid until the next change.</param>
+    public bool Add(ReadOnlySpan<byte> item, uint increment, out ReadOnlySpan<byte> expelled)
+    {
+        _place.BeginChange();
+
+        // First, so that nothing has changed if there is no memory.
+        MakeRoom(item.Length);
+        var list = View;
+        var leaders = list.Leaders;
+        var fingerprint = TopKView.FingerprintOf(item);
+        var count = CountInBuckets(list, item, fingerprint, increment);
+        expelled = default;
+        if (count < leaders[0].Count)
+            return false;
+
+        var place = list.Find(item, fingerprint);
+        if (place >= 0)
+        {
+            leaders[place].Count = count;
+            SiftDown(leaders, place);
+            return false;
+        }
+
+        var wasTaken = !leaders[0].IsVacant;
+        expelled = list.ItemAt(0);
+        list.Put(0, item, fingerprint, count);
+        SiftDown(leaders, 0);
+        return wasTaken;
+    }
+
+    /// <summary>Returns the highest count among the buckets that the item holds afterwards.</summary>
+    private static uint CountInBuckets(TopKView list, ReadOnlySpan<byte> item, uint fingerprint, uint increment)
+    {
+        var decay = new BucketDecay(list.Decay, list.Head.Additions++, fingerprint);
+        var highest = 0u;
+        for (var row = 0; row < list.Depth; row++)
+        {
+            ref var bucket = ref list.BucketOf(item, row);
+            var (count, gained) = (bucket.Count, increment);
+            if (count != 0 && bucket.Fingerprint != fingerprint)
+            {
+                gained = increment == 0 ? 0 : decay.Apply(ref count, increment);
+                bucket.Count = count;
+                if (count != 0)
+                    continue;
+            }
+
+            bucket = new TopKBucket(fingerprint, (uint)Math.Min((ulong)count + gained, uint.MaxValue));
+            highest = Math.Max(highest, bucket.Count);
+        }
+
+        return highest;
+    }
+
+    /// <summary>A leader passes an equal count only at its first step, as in Redis: the order decides which of equal items is expelled next.</summary>
+    private static void SiftDown(Span<TopKLeader> heap, int start)
+    {
+        var moving = heap[start];
+        var place = start;
+        for (var child = (2 * place) + 1; child < heap.Length; child = (2 * place) + 1)
+        {
+            if (child + 1 < heap.Length && heap[child + 1].Count < heap[child].Count)
+                child++;
+            if (heap[child].Count > moving.Count || (heap[child].Count == moving.Count && place != start))
+                break;
+            heap[place] = heap[child];
+            place = child;
+        }
+
+        heap[place] = moving;
+    }
+
+    /// <summary>When the text is full, drops the expelled items from it. The spare room that is left then pays for the next pass over the leaders.</summary>
+    private void MakeRoom(int bytes)
+    {
+        var list = View;
+        if (bytes <= list.Text.Length - list.Head.TextEnd)
+            return;
+
+        using var kept = new Borrowed<byte>(list.ItemBytes);
+        var end = 0;
+        foreach (var leader in list.Leaders)
+        {
+            list.Text.Slice(leader.TextStart, leader.Length).CopyTo(kept.Span[end..]);
+            end += leader.Length;
+        }
+
+        _place.Resize(list.TextStart + end + bytes + (end / 2) + list.K + SpareTextMin);
+        list = View;
+        kept.Span.CopyTo(list.Text);
+        list.Head.TextEnd = 0;
+        foreach (ref var leader in list.Leaders)
+        {
+            leader.TextStart = list.Head.TextEnd;
+            list.Head.TextEnd += leader.Length;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.TopK;
+
+/// <summary>The start of a top-k list in memory. The buckets follow it row by row, then the heap of leaders, then the text of their items.</summary>
+[StructLayout(LayoutKind.Sequential, Size = Size)]
+internal struct TopKHead
+{
+    public const int Size = 32;
+
+    public double Decay;
+    public int K;
+    public int Width;
+    public int Depth;
+
+    /// <summary>Counts the items that were added, and wraps around. It seeds <see cref="BucketDecay"/>, and is saved with the value.</summary>
+    public uint Additions;
+
+    /// <summary>Bytes of text that are written, those of expelled items included.</summary>
+    public int TextEnd;
+
+    /// <summary>Bytes of the leaders' items.</summary>
+    public int ItemBytes;
+}
+
+/// <summary>Counts the one item that holds it at present. Files have the same layout.</summary>
+internal record struct TopKBucket(uint Fingerprint, uint Count)
+{
+    public const int Size = 8;
+}
+
+/// <summary>One of the k places of the list. They form a heap with the least count first.</summary>
+internal record struct TopKLeader(uint Fingerprint, uint Count, int TextStart, int Length)
+{
+    public const int Size = 16;
+
+    /// <summary>The empty string is an item, too, but its fingerprint is not zero.</summary>
+    public readonly bool IsVacant => Length == 0 && Fingerprint == 0;
+}
+
+/// <summary>
+/// A leader as files have it: the memory of a struct of 64-bit Redis. Redis replaces the pointer when it loads one, and never reads the padding,
+/// so the padding of the first leader carries <see cref="TopKHead.Additions"/>.
+/// </summary>
+internal record struct SavedLeader(uint Fingerprint, uint Length, ulong Pointer, uint Count, uint Padding)
+{
+    public const int Size = 24;
+}

@@ -1,0 +1,128 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Sketches;
+
+namespace AkkaKv.Keyspace.Values.TopK;
+
+/// <summary>Reads a top-k list: HeavyKeeper's buckets (Gong et al., USENIX ATC 2018), and the k items with the highest counts.</summary>
+public readonly ref struct TopKView
+{
+    /// <summary>Most bytes of buckets and places, as files have them. With <see cref="ItemBytesMax"/> the list's DUMP fits one argument.</summary>
+    public const int TableBytesMax = 320 * 1024 * 1024;
+
+    /// <summary>Most bytes of all listed items together.</summary>
+    public const int ItemBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>Most rows. Every item is hashed once for each.</summary>
+    public const int DepthMax = 65_536;
+
+    private const uint FingerprintSeed = 1919;
+
+    private readonly Span<byte> _bytes;
+
+    /// <summary>The list of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public TopKView(Entry entry) => _bytes = entry.Block.Value;
+
+    /// <summary>Number of places.</summary>
+    public int K => Head.K;
+
+    /// <summary>Buckets in a row.</summary>
+    public int Width => Head.Width;
+
+    /// <summary>Number of rows.</summary>
+    public int Depth => Head.Depth;
+
+    /// <summary>Another item lowers a bucket's count with the probability of this number to the power of the count.</summary>
+    public double Decay => Head.Decay;
+
+    /// <summary>Bytes of all listed items.</summary>
+    public int ItemBytes => Head.ItemBytes;
+
+    internal ref TopKHead Head => ref MemoryMarshal.AsRef<TopKHead>(_bytes);
+
+    internal Span<TopKBucket> Buckets => MemoryMarshal.Cast<byte, TopKBucket>(_bytes[TopKHead.Size..LeadersStart]);
+
+    internal Span<TopKLeader> Leaders => MemoryMarshal.Cast<byte, TopKLeader>(_bytes[LeadersStart..TextStart]);
+
+    internal Span<byte> Text => _bytes[TextStart..];
+
+    internal int TextStart => SizeOf(K, Width, Depth);
+
+    private int LeadersStart => SizeOf(0, Width, Depth);
+
+    /// <summary>Whether a list of these dimensions is within the limits.</summary>
+    public static bool Allows(long k, long width, long depth) =>
+        k is >= 1 and <= TableBytesMax && width is >= 1 and <= TableBytesMax && depth is >= 1 and <= DepthMax
+        && (k * SavedLeader.Size) + (width * depth * TopKBucket.Size) <= TableBytesMax;
+
+    /// <summary>Bytes of an empty list that is within the limits.</summary>
+    public static int SizeOf(int k, int width, int depth) => TopKHead.Size + (width * depth * TopKBucket.Size) + (k * TopKLeader.Size);
+
+    /// <summary>Whether the item is listed.</summary>
+    public bool Contains(ReadOnlySpan<byte> item) => Find(item, FingerprintOf(item)) >= 0;
+
+    /// <summary>The estimated count of an item. As in Redis, a listed item's buckets that have decayed below the least listed count are ignored.</summary>
+    public uint Estimate(ReadOnlySpan<byte> item)
+    {
+        var fingerprint = FingerprintOf(item);
+        var highest = 0u;
+        for (var row = 0; row < Depth; row++)
+        {
+            var bucket = BucketOf(item, row);
+            if (bucket.Fingerprint == fingerprint)
+                highest = Math.Max(highest, bucket.Count);
+        }
+
+        return highest > 0 && highest < Leaders[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
+    }
+
+    /// <summary>The item at a place.</summary>
+    public ReadOnlySpan<byte> ItemAt(int place) => Text.Slice(Leaders[place].TextStart, Leaders[place].Length);
+
+    /// <summary>The count of the item at a place, as it was when the item was last added.</summary>
+    public uint CountAt(int place) => Leaders[place].Count;
+
+    /// <summary>The places whose count is not zero, the highest count first; equal counts keep the order of the heap.</summary>
+    /// <param name="room">Room for <see cref="K"/> places.</param>
+    public ReadOnlySpan<long> Rank(Span<long> room)
+    {
+        var leaders = Leaders;
+        var listed = 0;
+        for (var place = 0; place < leaders.Length; place++)
+        {
+            if (leaders[place].Count != 0)
+                room[listed++] = (-(long)leaders[place].Count << 31) + place;
+        }
+
+        var ranked = room[..listed];
+        ranked.Sort();
+        foreach (ref var place in ranked)
+            place &= int.MaxValue;
+        return ranked;
+    }
+
+    internal static uint FingerprintOf(ReadOnlySpan<byte> item) => MurmurHash2.Of(item, FingerprintSeed);
+
+    internal ref TopKBucket BucketOf(ReadOnlySpan<byte> item, int row) => ref Buckets[(row * Width) + (int)(MurmurHash2.Of(item, (uint)row) % (uint)Width)];
+
+    /// <summary>The place of an item, or -1.</summary>
+    internal int Find(ReadOnlySpan<byte> item, uint fingerprint)
+    {
+        var leaders = Leaders;
+        for (var place = 0; place < leaders.Length; place++)
+        {
+            if (leaders[place].Fingerprint == fingerprint && ItemAt(place).SequenceEqual(item))
+                return place;
+        }
+
+        return -1;
+    }
+
+    /// <summary>Puts an item at a place, without restoring the order of the heap. The text must have room for it.</summary>
+    internal void Put(int place, ReadOnlySpan<byte> item, uint fingerprint, uint count)
+    {
+        item.CopyTo(Text[Head.TextEnd..]);
+        Head.ItemBytes += item.Length - Leaders[place].Length;
+        Leaders[place] = new TopKLeader(fingerprint, count, Head.TextEnd, item.Length);
+        Head.TextEnd += item.Length;
+    }
+}
