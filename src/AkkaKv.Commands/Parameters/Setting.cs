@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Persistence.Aof;
 using static AkkaKv.Commands.Parameters.SettingTraits;
 using static AkkaKv.Commands.Parameters.SettingTypes;
@@ -122,6 +124,16 @@ public static class Setting
     // Idempotent XADD: the defaults of new streams.
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
+
+    // Bloom and cuckoo filters: the defaults of new ones, and the number of sub-filters at which a cuckoo filter takes no more items.
+    public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
+    public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, FilterLimits.CapacityMax), 100);
+    public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 2);
+    public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Whole(1, CuckooHeader.BucketSizeMax), 2);
+    public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Whole(2, FilterLimits.CapacityMax), 1024);
+    public static readonly Setting<int> CuckooIterationsMax = Row("cf-max-iterations", Whole(1, ushort.MaxValue), 20);
+    public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 1);
+    public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Whole(1, 65_536), 32);
 
     // Scripts.
     public static readonly Setting<long> BusyReplyThresholdMs =

@@ -75,6 +75,11 @@ internal static class SettingTypes
     public static readonly SettingType<double[]> Percentiles =
         new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
 
+    /// <summary>A number between 0 and 1, without these two.</summary>
+    public static readonly SettingType<double> Probability = new(
+        (text, ref value) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && value is > 0 and < 1 ? null : "argument must be in the range (0, 1)",
+        value => value.ToString("g", CultureInfo.InvariantCulture));
+
     /// <summary>"host port". An address with colons, or a host that cannot be, stays in HOCON as REPLICAOF has it.</summary>
     public static readonly SettingType<string> MasterAddress =
         AnyText with { Read = null, ToHocon = text => text.Contains(':') || text.IndexOf(' ') != text.LastIndexOf(' ') ? text : text.Replace(' ', ':') };

@@ -49,7 +49,8 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
                 bits = (ulong)eight;
                 return isRead;
             case ModuleFieldKind.String:
-                return strings.TryRead(ref cursor, out text);
+                // A filter saves each of its bit arrays as one string, which may be longer than a string value.
+                return strings.TryReadNode(ref cursor, out text);
             default:
                 throw new RdbRefusedException($"data of a module with a part of the unknown kind {number}");
         }

@@ -17,6 +17,9 @@ internal enum ReplyShape
     /// <summary>An integer.</summary>
     Integer,
 
+    /// <summary>An integer in RESP2, a boolean in RESP3.</summary>
+    Boolean,
+
     /// <summary>A bulk string.</summary>
     Bulk,
 

@@ -66,6 +66,7 @@ public sealed class ServedCommandTests
     {
         ReplyShape.Ok or ReplyShape.Simple => RespKind.SimpleString,
         ReplyShape.Integer => RespKind.Integer,
+        ReplyShape.Boolean => isResp3 ? RespKind.Boolean : RespKind.Integer,
         ReplyShape.Bulk => RespKind.Bulk,
         ReplyShape.Text => isResp3 ? RespKind.Verbatim : RespKind.Bulk,
         ReplyShape.Double => isResp3 ? RespKind.Double : RespKind.Bulk,

@@ -1,15 +1,104 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
 /// <summary>The operations of Bloom filters.</summary>
-internal sealed class BloomOperations() : ModuleOperations("MBbloom--", version: 4)
+internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom--", version: 4)
 {
+    // The versions of the saved form that brought a field.
+    private const int VersionWithBits = 1;
+    private const int VersionWithOptions = 2;
+    private const int VersionWithExpansion = 4;
+
     public override DataType Type => DataType.Bloom;
 
-    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+    protected override ReadOnlySpan<byte> LoadCommand => "BF.LOADCHUNK"u8;
 
-    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        var header = new BloomHeader
+        {
+            Items = fields.TakeNumber(),
+            LayerCount = (uint)TakeAtMost(fields, FilterLimits.LayersMax),
+            Options = fields.Version >= VersionWithOptions ? (BloomOptions)TakeAtMost(fields, uint.MaxValue) : BloomOptions.None,
+            Expansion = fields.Version >= VersionWithExpansion ? (uint)TakeAtMost(fields, uint.MaxValue) : 2,
+        };
+        var heap = database.Contents.Heap;
+        var root = new BloomRoot { Items = header.Items, Options = header.Options, Expansion = header.Expansion };
+        var layers = new BloomLayer[header.LayerCount];
+        try
+        {
+            foreach (ref var layer in layers.AsSpan())
+            {
+                var data = TakeLayer(fields, out layer);
+                if (!FilterLimits.AllowsLayer(root.Chain.Count, root.Chain.DataBytes, layer.Bytes) || !layer.IsConsistent)
+                    throw new InvalidDataException("a sub-filter is too large or does not fit its description");
+                root.Chain.Append(heap, data, new BloomProbes(layer));
+            }
 
-    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+            if (header.Measure(layers) < 0)
+                throw new InvalidDataException("the filter's options or counts are impossible");
+            database.Create(key, Type, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<BloomRoot>(in root)));
+        }
+        catch
+        {
+            root.Chain.Free(heap);
+            throw;
+        }
+    }
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+    {
+        var filter = entry.ReadBloom();
+        fields.Number((ulong)filter.Items);
+        fields.Number((ulong)filter.LayerCount);
+        fields.Number((ulong)filter.Options);
+        fields.Number((ulong)filter.Expansion);
+        for (var index = 0; index < filter.LayerCount; index++)
+        {
+            var layer = filter.LayerAt(index);
+            fields.Number(layer.Capacity);
+            fields.Double(layer.ErrorRate);
+            fields.Number(layer.Hashes);
+            fields.Double(layer.BitsPerItem);
+            fields.Number(layer.Bits);
+            fields.Number(layer.Log2Bits);
+            fields.String(filter.DataOf(index));
+            fields.Number(layer.Items);
+        }
+    }
+
+    protected override byte[] HeaderOf(Entry entry)
+    {
+        var header = new byte[entry.ReadBloom().HeaderLength];
+        entry.ReadBloom().WriteHeader(header);
+        return header;
+    }
+
+    private static ReadOnlySpan<byte> TakeLayer(ModuleFields fields, out BloomLayer layer)
+    {
+        layer = new BloomLayer
+        {
+            Capacity = fields.TakeNumber(),
+            ErrorRate = fields.TakeDouble(),
+            Hashes = (uint)TakeAtMost(fields, uint.MaxValue),
+            BitsPerItem = fields.TakeDouble(),
+        };
+        if (fields.Version >= VersionWithBits)
+        {
+            layer.Bits = fields.TakeNumber();
+            layer.Log2Bits = (byte)TakeAtMost(fields, byte.MaxValue);
+        }
+        else
+        {
+            layer.Bits = (ulong)(layer.Capacity * layer.BitsPerItem);
+        }
+
+        var data = fields.TakeString();
+        layer.Bytes = (ulong)data.Length;
+        layer.Items = fields.TakeNumber();
+        return data;
+    }
 }

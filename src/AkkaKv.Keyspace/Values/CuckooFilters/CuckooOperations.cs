@@ -1,15 +1,70 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
 /// <summary>The operations of cuckoo filters.</summary>
-internal sealed class CuckooOperations() : ModuleOperations("MBbloomCF", version: 4)
+internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbloomCF", version: 4)
 {
+    // Earlier versions of the saved form have no parameters, because all filters had the same.
+    private const int VersionWithParameters = 4;
+
     public override DataType Type => DataType.Cuckoo;
 
-    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => throw new InvalidDataException("the type has no commands");
+    protected override ReadOnlySpan<byte> LoadCommand => "CF.LOADCHUNK"u8;
 
-    internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        var hasParameters = fields.Version >= VersionWithParameters;
+        var header = new CuckooHeader
+        {
+            LayerCount = fields.TakeNumber(),
+            Buckets = fields.TakeNumber(),
+            Items = fields.TakeNumber(),
+            Deletions = hasParameters ? fields.TakeNumber() : 0,
+            BucketSize = (ushort)(hasParameters ? TakeAtMost(fields, ushort.MaxValue) : 2),
+            IterationsMax = (ushort)(hasParameters ? TakeAtMost(fields, ushort.MaxValue) : 20),
+            Expansion = (ushort)(hasParameters ? TakeAtMost(fields, ushort.MaxValue) : 1),
+        };
+        if (header.Measure() < 0)
+            throw new InvalidDataException("the filter is too large, or its parameters are impossible");
 
-    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => throw new NotSupportedException();
+        var heap = database.Contents.Heap;
+        var root = new CuckooRoot(header);
+        try
+        {
+            for (var buckets = header.Buckets; (ulong)root.Chain.Count < header.LayerCount; buckets *= header.Expansion)
+            {
+                var savedBuckets = hasParameters ? fields.TakeNumber() : buckets;
+                var data = fields.TakeString();
+                if (savedBuckets != buckets || (ulong)data.Length != buckets * header.BucketSize)
+                    throw new InvalidDataException("a sub-filter does not have the size that the parameters give it");
+                root.Chain.Append(heap, data, new CuckooBuckets((uint)buckets, header.BucketSize));
+            }
+
+            database.Create(key, Type, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooRoot>(in root)));
+        }
+        catch
+        {
+            root.Chain.Free(heap);
+            throw;
+        }
+    }
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+    {
+        var filter = entry.ReadCuckoo();
+        var header = filter.Header;
+        foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize, header.IterationsMax, header.Expansion])
+            fields.Number(number);
+        for (var index = 0; index < filter.LayerCount; index++)
+        {
+            var data = filter.DataOf(index);
+            fields.Number((ulong)(data.Length / header.BucketSize));
+            fields.String(data);
+        }
+    }
+
+    protected override byte[] HeaderOf(Entry entry) => MemoryMarshal.AsBytes([entry.ReadCuckoo().Header]).ToArray();
 }

@@ -1,0 +1,142 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.BloomFilters;
+
+/// <summary>BF.RESERVE, BF.ADD, BF.MADD and BF.INSERT. As in Redis, they publish no keyspace events of their own.</summary>
+internal static class BloomAddCommands
+{
+    public static void Reserve(CommandContext context)
+    {
+        BloomRequest request = default;
+        if (request.TryReadReserve(context) && FilterRules.IsKeyFree(context, DataType.Bloom) && request.TryCreate(context, out _))
+        {
+            context.Reply.Ok();
+        }
+    }
+
+    public static void Add(CommandContext context)
+    {
+        if (!TryOpen(context, default, out BloomEditor filter, out bool isNew))
+        {
+            return;
+        }
+
+        if (AddItem(context, filter, context.Args[2]) == Insertion.Added)
+        {
+            Changed(context, isRewritten: isNew, first: 2, end: 3);
+        }
+    }
+
+    public static void AddMany(CommandContext context) => AddItems(context, default, first: 2);
+
+    public static void Insert(CommandContext context)
+    {
+        BloomRequest request = default;
+        if (request.TryReadInsert(context, out int first))
+        {
+            AddItems(context, request, first);
+        }
+    }
+
+    /// <summary>The reply ends with the error of the first item that finds no room, as in Redis.</summary>
+    private static void AddItems(CommandContext context, in BloomRequest request, int first)
+    {
+        if (!TryOpen(context, request, out BloomEditor filter, out bool isNew))
+        {
+            return;
+        }
+
+        Arguments args = context.Args;
+        long itemsBefore = filter.View.Items;
+        OpenAggregate replies = context.Reply.BeginArray();
+        int end = first;
+        while (end < args.Count && AddItem(context, filter, args[end]) is Insertion.Added or Insertion.Present)
+        {
+            end++;
+        }
+
+        bool isCut = end < args.Count;
+        context.Reply.EndArray(replies, end - first + (isCut ? 1 : 0));
+        if (filter.View.Items != itemsBefore)
+        {
+            Changed(context, isRewritten: isNew || isCut, first, end);
+        }
+    }
+
+    private static bool TryOpen(CommandContext context, in BloomRequest request, out BloomEditor filter, out bool isNew)
+    {
+        (filter, isNew) = (default, false);
+        if (!context.TryWrite(context.Args[1], DataType.Bloom, out Entry entry))
+        {
+            return false;
+        }
+
+        if (entry.Exists)
+        {
+            filter = context.Database.EditBloom(entry);
+            return true;
+        }
+
+        isNew = true;
+        return request.MustExist ? FilterRules.Refuse(context, FilterRules.NotFound) : request.TryCreate(context, out filter);
+    }
+
+    /// <summary>Adds an item, with a new layer if it needs one and may have it, and writes the item's reply.</summary>
+    private static Insertion AddItem(CommandContext context, BloomEditor filter, ReadOnlySpan<byte> item)
+    {
+        Insertion outcome = filter.Add(item);
+        if (outcome == Insertion.NeedsLayer)
+        {
+            if (!TryGrow(context, filter))
+            {
+                return outcome;
+            }
+
+            outcome = filter.Add(item);
+        }
+
+        // Redis also propagates what its full filter has refused, which is no failure of the replica.
+        if (outcome == Insertion.Full && !context.IsReplicated)
+        {
+            context.Reply.Error("ERR non scaling filter is full"u8);
+        }
+        else
+        {
+            context.Reply.Boolean(outcome == Insertion.Added);
+        }
+
+        return outcome;
+    }
+
+    private static bool TryGrow(CommandContext context, BloomEditor filter)
+    {
+        long bytes = filter.NextLayerBytes;
+        if (bytes == 0)
+        {
+            return FilterRules.Refuse(context, "ERR problem inserting into filter: it cannot grow any further"u8);
+        }
+
+        if (!FilterRules.HasMemory(context, filter.View.DataBytes, bytes))
+        {
+            return FilterRules.Refuse(context, ErrorText.OutOfMemory);
+        }
+
+        filter.Grow();
+        return true;
+    }
+
+    /// <summary>A replica must not get the items that were refused: it might have memory for them.</summary>
+    private static void Changed(CommandContext context, bool isRewritten, int first, int end)
+    {
+        context.SignalModified(context.Args[1]);
+        if (isRewritten)
+        {
+            FilterRules.PropagateItems(context, "BF.INSERT"u8, first, end);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Globalization;
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.BloomFilters;
+
+/// <summary>BF.EXISTS, BF.MEXISTS, BF.CARD, BF.INFO and BF.DEBUG.</summary>
+internal static class BloomReadCommands
+{
+    // BF.INFO's size includes Redis's own structures. MEMORY USAGE tells what the filter takes here.
+    private const int RedisFilterBytes = 32;
+    private const int RedisLayerBytes = 64;
+
+    private static readonly (byte[] Option, byte[] Name, Func<BloomView, long?> Value)[] Figures =
+    [
+        ([.. "CAPACITY"u8], [.. "Capacity"u8], filter => CapacityOf(filter)),
+        ([.. "SIZE"u8], [.. "Size"u8], filter => RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes),
+        ([.. "FILTERS"u8], [.. "Number of filters"u8], filter => filter.LayerCount),
+        ([.. "ITEMS"u8], [.. "Number of items inserted"u8], filter => filter.Items),
+        ([.. "EXPANSION"u8], [.. "Expansion rate"u8], filter => filter.IsScaling ? filter.Expansion : null),
+    ];
+
+    public static void Exists(CommandContext context) => ReplyForItems(context);
+
+    public static void ExistMany(CommandContext context)
+    {
+        context.Reply.Array(context.Args.Count - 2);
+        ReplyForItems(context);
+    }
+
+    public static void Cardinality(CommandContext context)
+    {
+        if (context.TryRead(context.Args[1], DataType.Bloom, out Entry entry))
+        {
+            context.Reply.Integer(entry.Exists ? entry.ReadBloom().Items : 0);
+        }
+    }
+
+    public static void Info(CommandContext context)
+    {
+        if (context.Args.Count > 3)
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
+        if (!FilterRules.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        {
+            return;
+        }
+
+        if (context.Args.Count == 3)
+        {
+            ReplyOneFigure(context, entry.ReadBloom());
+            return;
+        }
+
+        context.Reply.Map(Figures.Length);
+        foreach ((_, byte[] name, Func<BloomView, long?> value) in Figures)
+        {
+            context.Reply.SimpleString(name);
+            ReplyValue(context.Reply, value(entry.ReadBloom()));
+        }
+    }
+
+    public static void Debug(CommandContext context)
+    {
+        if (!FilterRules.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        {
+            return;
+        }
+
+        BloomView filter = entry.ReadBloom();
+        context.Reply.Array(1 + filter.LayerCount);
+        context.Reply.Bulk(string.Create(CultureInfo.InvariantCulture, $"size:{filter.Items}"));
+        for (int i = 0; i < filter.LayerCount; i++)
+        {
+            BloomLayer layer = filter.LayerAt(i);
+            context.Reply.Bulk(string.Create(
+                CultureInfo.InvariantCulture,
+                $"bytes:{layer.Bytes} bits:{layer.UsedBits} hashes:{layer.Hashes} hashwidth:{filter.HashWidth} capacity:{layer.Capacity} size:{layer.Items} ratio:{layer.ErrorRate:g6}"));
+        }
+    }
+
+    /// <summary>As in Redis, a key of another type has no items and causes no error.</summary>
+    private static void ReplyForItems(CommandContext context)
+    {
+        Arguments args = context.Args;
+        Entry entry = context.LookupRead(args[1]);
+        bool isFilter = entry is { Exists: true, Type: DataType.Bloom };
+        for (int i = 2; i < args.Count; i++)
+        {
+            context.Reply.Boolean(isFilter && entry.ReadBloom().Contains(args[i]));
+        }
+    }
+
+    private static void ReplyOneFigure(CommandContext context, BloomView filter)
+    {
+        ReplyWriter reply = context.Reply;
+        foreach ((byte[] option, byte[] name, Func<BloomView, long?> value) in Figures)
+        {
+            if (!context.IsWord(2, option))
+            {
+                continue;
+            }
+
+            if (reply.RespVersion == 2)
+            {
+                reply.Array(1);
+            }
+            else
+            {
+                reply.Map(1);
+                reply.SimpleString(name);
+            }
+
+            ReplyValue(reply, value(filter));
+            return;
+        }
+
+        reply.Error("Invalid information value"u8);
+    }
+
+    private static void ReplyValue(ReplyWriter reply, long? value)
+    {
+        if (value is { } number)
+        {
+            reply.Integer(number);
+        }
+        else
+        {
+            reply.NullBulk();
+        }
+    }
+
+    private static long CapacityOf(BloomView filter)
+    {
+        long capacity = 0;
+        for (int i = 0; i < filter.LayerCount; i++)
+        {
+            capacity += (long)filter.LayerAt(i).Capacity;
+        }
+
+        return capacity;
+    }
+}

@@ -1,0 +1,164 @@
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Text;
+using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.BloomFilters;
+
+/// <summary>What a command says about the Bloom filter that it may create. The settings decide the rest.</summary>
+internal struct BloomRequest
+{
+    // Redis lowers a higher rate to this one.
+    private const double ErrorRateMax = 0.25;
+
+    private const int ReserveArgumentsMax = 7;
+
+    private long? _capacity;
+    private double? _errorRate;
+    private long? _expansion;
+    private bool _isNonScaling;
+
+    /// <summary>NOCREATE.</summary>
+    public bool MustExist { get; private set; }
+
+    /// <summary>Reads the arguments of BF.RESERVE. False: the error is written.</summary>
+    public bool TryReadReserve(CommandContext context)
+    {
+        Arguments args = context.Args;
+        if (args.Count > ReserveArgumentsMax)
+        {
+            context.WrongArgumentCount();
+            return false;
+        }
+
+        if (!DoubleReader.TryParse(args[2], out double errorRate))
+        {
+            return FilterRules.Refuse(context, "ERR bad error rate"u8);
+        }
+
+        if (errorRate is not (> 0 and < 1))
+        {
+            return FilterRules.Refuse(context, "ERR error rate must be in the range (0.000000, 1.000000)"u8);
+        }
+
+        if (!DecimalNumber.TryParse(args[3], out long capacity))
+        {
+            return FilterRules.Refuse(context, "ERR bad capacity"u8);
+        }
+
+        if (capacity is < 1 or > FilterLimits.CapacityMax)
+        {
+            return FilterRules.Refuse(context, "ERR capacity must be in the range [1, 1073741824]"u8);
+        }
+
+        (_errorRate, _capacity) = (errorRate, capacity);
+        _isNonScaling = FilterRules.IndexOfWord(context, "NONSCALING"u8) >= 0;
+        int option = FilterRules.IndexOfWord(context, "EXPANSION"u8);
+        return option < 0 || TryReadExpansion(context, option + 1);
+    }
+
+    /// <summary>Reads the options of BF.INSERT. False: the error is written.</summary>
+    public bool TryReadInsert(CommandContext context, out int firstItem)
+    {
+        Arguments args = context.Args;
+        for (firstItem = 2; firstItem < args.Count - 1;)
+        {
+            ReadOnlySpan<byte> option = args[firstItem++];
+            switch (FilterRules.LetterOf(option, 0))
+            {
+                case 'i':
+                    return true;
+                case 'n' when FilterRules.LetterOf(option, 2) == 'c':
+                    MustExist = true;
+                    break;
+                case 'n':
+                    _isNonScaling = true;
+                    break;
+                case 'e' when FilterRules.LetterOf(option, 1) == 'r':
+                    if (!DoubleReader.TryParse(args[firstItem++], out double errorRate) || errorRate is not (> 0 and < 1))
+                    {
+                        return FilterRules.Refuse(context, "Bad error rate"u8);
+                    }
+
+                    _errorRate = errorRate;
+                    break;
+                case 'e':
+                    if (!DecimalNumber.TryParse(args[firstItem++], out long expansion) || expansion is < 0 or > FilterLimits.ExpansionMax)
+                    {
+                        return FilterRules.Refuse(context, "Bad expansion"u8);
+                    }
+
+                    _expansion = expansion;
+                    break;
+                case 'c':
+                    if (!DecimalNumber.TryParse(args[firstItem++], out long capacity) || capacity is < 1 or > FilterLimits.CapacityMax)
+                    {
+                        return FilterRules.Refuse(context, "Bad capacity"u8);
+                    }
+
+                    _capacity = capacity;
+                    break;
+                default:
+                    return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+            }
+        }
+
+        if (firstItem < args.Count && FilterRules.LetterOf(args[firstItem], 0) is not ('i' or 'n' or 'e' or 'c'))
+        {
+            return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+        }
+
+        context.WrongArgumentCount();
+        return false;
+    }
+
+    /// <summary>Creates the filter at the command's key, which is missing. False: the error is written.</summary>
+    public readonly bool TryCreate(CommandContext context, out BloomEditor filter)
+    {
+        ServerSettings settings = context.Settings;
+        long capacity = _capacity ?? settings.Get(Setting.BloomCapacity);
+        double errorRate = Math.Min(_errorRate ?? settings.Get(Setting.BloomErrorRate), ErrorRateMax);
+        int expansion = (int)(_expansion ?? settings.Get(Setting.BloomExpansion));
+        Span<byte> header = stackalloc byte[BloomAccess.NewHeaderLength];
+        BloomAccess.WriteNewHeader(header, capacity, errorRate, expansion, isScaling: !_isNonScaling && expansion > 0);
+
+        filter = default;
+        long bytes = BloomAccess.Measure(header);
+        if (bytes < 0)
+        {
+            return FilterRules.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
+        }
+
+        if (!FilterRules.MayCreate(context, bytes))
+        {
+            return false;
+        }
+
+        filter = context.Database.CreateBloom(context.Args[1], header);
+        FilterRules.Created(context, "BF.LOADCHUNK"u8, header);
+        return true;
+    }
+
+    private bool TryReadExpansion(CommandContext context, int index)
+    {
+        if (index == context.Args.Count)
+        {
+            return FilterRules.Refuse(context, "ERR no expansion"u8);
+        }
+
+        if (!DecimalNumber.TryParse(context.Args[index], out long expansion))
+        {
+            return FilterRules.Refuse(context, "ERR bad expansion"u8);
+        }
+
+        if (_isNonScaling && expansion != 0)
+        {
+            return FilterRules.Refuse(context, "Nonscaling filters cannot expand"u8);
+        }
+
+        _expansion = expansion;
+        return expansion is >= 0 and <= FilterLimits.ExpansionMax || FilterRules.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
+    }
+}

@@ -1,0 +1,199 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.CuckooFilters;
+
+/// <summary>CF.ADD, CF.ADDNX, CF.INSERT, CF.INSERTNX, CF.DEL and CF.COMPACT. As in Redis, they publish no keyspace events of their own.</summary>
+internal static class CuckooChangeCommands
+{
+    public static void Add(CommandContext context) => AddOne(context, onlyIfAbsent: false);
+
+    public static void AddIfAbsent(CommandContext context) => AddOne(context, onlyIfAbsent: true);
+
+    public static void Insert(CommandContext context) => AddMany(context, onlyIfAbsent: false);
+
+    public static void InsertIfAbsent(CommandContext context) => AddMany(context, onlyIfAbsent: true);
+
+    public static void Delete(CommandContext context)
+    {
+        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: DataType.Cuckoo } entry)
+        {
+            context.Reply.Error("Not found"u8);
+            return;
+        }
+
+        bool isDeleted = context.Database.EditCuckoo(entry).Delete(context.Args[2]);
+        if (isDeleted)
+        {
+            context.SignalModified(context.Args[1]);
+        }
+
+        context.Reply.Boolean(isDeleted);
+    }
+
+    public static void Compact(CommandContext context)
+    {
+        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: DataType.Cuckoo } entry)
+        {
+            context.Reply.Error("Cuckoo filter was not found"u8);
+            return;
+        }
+
+        context.Database.EditCuckoo(entry).Compact(allLayers: true);
+        context.SignalModified(context.Args[1]);
+        context.Reply.Ok();
+    }
+
+    private static void AddOne(CommandContext context, bool onlyIfAbsent)
+    {
+        if (!TryOpen(context, capacity: null, mustExist: false, out CuckooEditor filter, out bool isNew))
+        {
+            return;
+        }
+
+        Insertion outcome = AddItem(context, filter, context.Args[2], onlyIfAbsent);
+        if (outcome == Insertion.NeedsLayer)
+        {
+            context.Reply.Error(filter.NextLayerBytes == 0 ? "Filter is full"u8 : ErrorText.OutOfMemory);
+            return;
+        }
+
+        if (outcome == Insertion.Full)
+        {
+            context.Reply.Error("Filter is full"u8);
+            return;
+        }
+
+        context.Reply.Boolean(outcome == Insertion.Added);
+        if (outcome == Insertion.Added)
+        {
+            Changed(context, isRewritten: isNew, onlyIfAbsent, first: 2, end: 3);
+        }
+    }
+
+    /// <summary>Once the filter is denied a layer, all further items are refused too, so that replicas can get a prefix of the request.</summary>
+    private static void AddMany(CommandContext context, bool onlyIfAbsent)
+    {
+        if (!TryReadOptions(context, out long? capacity, out bool mustExist, out int first) || !TryOpen(context, capacity, mustExist, out CuckooEditor filter, out bool isNew))
+        {
+            return;
+        }
+
+        Arguments args = context.Args;
+        int end = args.Count;
+        bool isChanged = false;
+        context.Reply.Array(args.Count - first);
+        for (int i = first; i < args.Count; i++)
+        {
+            Insertion outcome = i < end ? AddItem(context, filter, args[i], onlyIfAbsent) : Insertion.Full;
+            end = outcome == Insertion.NeedsLayer ? i : end;
+            isChanged |= outcome == Insertion.Added;
+            if (onlyIfAbsent || context.Reply.RespVersion == 2)
+            {
+                context.Reply.Integer(outcome switch { Insertion.Added => 1, Insertion.Present => 0, _ => -1 });
+            }
+            else
+            {
+                context.Reply.Boolean(outcome == Insertion.Added);
+            }
+        }
+
+        if (isChanged)
+        {
+            Changed(context, isRewritten: isNew || end < args.Count, onlyIfAbsent, first, end);
+        }
+    }
+
+    private static bool TryReadOptions(CommandContext context, out long? capacity, out bool mustExist, out int first)
+    {
+        Arguments args = context.Args;
+        (capacity, mustExist) = (null, false);
+        for (first = 2; first < args.Count;)
+        {
+            switch (FilterRules.LetterOf(args[first++], 0))
+            {
+                case 'i' or 'c' when first == args.Count:
+                    break;
+                case 'i':
+                    return true;
+                case 'n':
+                    mustExist = true;
+                    break;
+                case 'c':
+                    if (!DecimalNumber.TryParse(args[first++], out long number))
+                    {
+                        return FilterRules.Refuse(context, "Bad capacity"u8);
+                    }
+
+                    if (!context.IsReplicated && !CuckooCreation.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
+                    {
+                        return FilterRules.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
+                    }
+
+                    capacity = number;
+                    break;
+                default:
+                    return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+            }
+        }
+
+        context.WrongArgumentCount();
+        return false;
+    }
+
+    /// <summary>As in Redis, cf-max-expansions is checked once for a command, and refuses it even if its items would find room.</summary>
+    private static bool TryOpen(CommandContext context, long? capacity, bool mustExist, out CuckooEditor filter, out bool isNew)
+    {
+        (filter, isNew) = (default, false);
+        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out Entry entry))
+        {
+            return false;
+        }
+
+        isNew = !entry.Exists;
+        if (isNew && mustExist)
+        {
+            return FilterRules.Refuse(context, FilterRules.NotFound);
+        }
+
+        if (!context.IsReplicated && (isNew ? 1 : entry.ReadCuckoo().LayerCount) >= context.Settings.Get(Setting.CuckooLayersMax))
+        {
+            return FilterRules.Refuse(context, "Maximum expansions reached"u8);
+        }
+
+        if (isNew)
+        {
+            return CuckooCreation.TryCreate(context, capacity, out filter);
+        }
+
+        filter = context.Database.EditCuckoo(entry);
+        return true;
+    }
+
+    /// <summary>Adds an item, with a new layer if it needs one and may have it.</summary>
+    private static Insertion AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
+    {
+        Insertion outcome = filter.Add(item, onlyIfAbsent);
+        if (outcome != Insertion.NeedsLayer || filter.NextLayerBytes == 0 || !FilterRules.HasMemory(context, filter.View.DataBytes, filter.NextLayerBytes))
+        {
+            return outcome;
+        }
+
+        filter.Grow();
+        return filter.Add(item, onlyIfAbsent);
+    }
+
+    private static void Changed(CommandContext context, bool isRewritten, bool onlyIfAbsent, int first, int end)
+    {
+        context.SignalModified(context.Args[1]);
+        if (isRewritten)
+        {
+            FilterRules.PropagateItems(context, onlyIfAbsent ? "CF.INSERTNX"u8 : "CF.INSERT"u8, first, end);
+        }
+    }
+}

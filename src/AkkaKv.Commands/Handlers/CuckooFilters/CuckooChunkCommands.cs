@@ -1,0 +1,109 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.CuckooFilters;
+
+/// <summary>CF.SCANDUMP and CF.LOADCHUNK: a filter as its header and then its buckets in chunks.</summary>
+internal static class CuckooChunkCommands
+{
+    private static ReadOnlySpan<byte> InvalidPosition => "Invalid position"u8;
+
+    /// <summary>As in Redis, a filter without items has no chunks, not even a header.</summary>
+    public static void ScanDump(CommandContext context)
+    {
+        if (!DecimalNumber.TryParse(context.Args[2], out long position) || position < 0)
+        {
+            context.Reply.Error(InvalidPosition);
+            return;
+        }
+
+        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        {
+            return;
+        }
+
+        CuckooView filter = entry.ReadCuckoo();
+        CuckooHeader header = filter.Header;
+        if (header.Items == 0 || position > filter.DataBytes)
+        {
+            context.Reply.Array(2);
+            context.Reply.Integer(0);
+            context.Reply.NullBulk();
+        }
+        else if (position == 0)
+        {
+            FilterRules.ReplyHeader(context, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
+        }
+        else
+        {
+            FilterRules.ReplyChunk(context, position, filter.DataFrom(position - 1));
+        }
+    }
+
+    public static void LoadChunk(CommandContext context)
+    {
+        if (!DecimalNumber.TryParse(context.Args[2], out long position) || position == 0)
+        {
+            context.Reply.Error(InvalidPosition);
+        }
+        else if (position == 1 ? TryCreate(context) : TryOverwrite(context, position))
+        {
+            context.SignalModified(context.Args[1]);
+            context.Reply.Ok();
+        }
+    }
+
+    private static bool TryCreate(CommandContext context)
+    {
+        if (!FilterRules.IsKeyFree(context, DataType.Cuckoo))
+        {
+            return false;
+        }
+
+        if (context.Args[3].Length != CuckooHeader.Length)
+        {
+            return FilterRules.Refuse(context, "Invalid header"u8);
+        }
+
+        var header = MemoryMarshal.Read<CuckooHeader>(context.Args[3]);
+        long bytes = header.Measure();
+        if (bytes < 0)
+        {
+            return FilterRules.Refuse(context, "Couldn't create filter!"u8);
+        }
+
+        if (!FilterRules.MayCreate(context, bytes))
+        {
+            return false;
+        }
+
+        context.Database.CreateCuckoo(context.Args[1], header);
+        return true;
+    }
+
+    private static bool TryOverwrite(CommandContext context, long position)
+    {
+        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out Entry entry))
+        {
+            return false;
+        }
+
+        if (!entry.Exists)
+        {
+            return FilterRules.Refuse(context, FilterRules.NotFound);
+        }
+
+        ReadOnlySpan<byte> chunk = context.Args[3];
+        long offset = position - 1 - chunk.Length;
+        if (chunk.IsEmpty || position < 0 || entry.ReadCuckoo().DataFrom(offset).Length < chunk.Length)
+        {
+            return FilterRules.Refuse(context, "Couldn't load chunk!"u8);
+        }
+
+        context.Database.EditCuckoo(entry).Overwrite(offset, chunk);
+        return true;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Globalization;
+using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.CuckooFilters;
+
+/// <summary>CF.EXISTS, CF.MEXISTS, CF.COUNT, CF.INFO and CF.DEBUG. As in Redis, for the first three a key of another type has no items and causes no error.</summary>
+internal static class CuckooReadCommands
+{
+    // CF.INFO's size includes Redis's own structures. MEMORY USAGE tells what the filter takes here.
+    private const int RedisFilterBytes = 40;
+    private const int RedisLayerBytes = 16;
+
+    public static void Exists(CommandContext context) => ReplyForItems(context);
+
+    public static void ExistMany(CommandContext context)
+    {
+        context.Reply.Array(context.Args.Count - 2);
+        ReplyForItems(context);
+    }
+
+    public static void Count(CommandContext context) =>
+        context.Reply.Integer(context.LookupRead(context.Args[1]) is { Exists: true, Type: DataType.Cuckoo } entry ? entry.ReadCuckoo().CountOf(context.Args[2]) : 0);
+
+    public static void Info(CommandContext context)
+    {
+        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        {
+            return;
+        }
+
+        CuckooView filter = entry.ReadCuckoo();
+        CuckooHeader header = filter.Header;
+        ReplyWriter reply = context.Reply;
+        reply.Map(8);
+        ReplyFigure(reply, "Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
+        ReplyFigure(reply, "Number of buckets"u8, (long)header.Buckets);
+        ReplyFigure(reply, "Number of filters"u8, filter.LayerCount);
+        ReplyFigure(reply, "Number of items inserted"u8, (long)header.Items);
+        ReplyFigure(reply, "Number of items deleted"u8, (long)header.Deletions);
+        ReplyFigure(reply, "Bucket size"u8, header.BucketSize);
+        ReplyFigure(reply, "Expansion rate"u8, header.Expansion);
+        ReplyFigure(reply, "Max iterations"u8, header.IterationsMax);
+    }
+
+    public static void Debug(CommandContext context)
+    {
+        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        {
+            return;
+        }
+
+        CuckooHeader header = entry.ReadCuckoo().Header;
+        context.Reply.Bulk(string.Create(
+            CultureInfo.InvariantCulture,
+            $"bktsize:{header.BucketSize} buckets:{header.Buckets} items:{header.Items} deletes:{header.Deletions} "
+            + $"filters:{header.LayerCount} max_iterations:{header.IterationsMax} expansion:{header.Expansion}"));
+    }
+
+    private static void ReplyForItems(CommandContext context)
+    {
+        Arguments args = context.Args;
+        Entry entry = context.LookupRead(args[1]);
+        bool isFilter = entry is { Exists: true, Type: DataType.Cuckoo };
+        for (int i = 2; i < args.Count; i++)
+        {
+            context.Reply.Boolean(isFilter && entry.ReadCuckoo().Contains(args[i]));
+        }
+    }
+
+    private static void ReplyFigure(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
+    {
+        reply.SimpleString(name);
+        reply.Integer(value);
+    }
+}

@@ -1,0 +1,112 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Commands.Handlers.Filters;
+
+/// <summary>What the commands on Bloom and cuckoo filters have in common. Several of RedisBloom's errors lack the code ERR, and so do ours.</summary>
+internal static class FilterRules
+{
+    // Any write may end a little above maxmemory.
+    private const long ToleratedExcessBytes = 64 * 1024;
+
+    public static ReadOnlySpan<byte> NotFound => "ERR not found"u8;
+
+    public static ReadOnlySpan<byte> KeyExists => "ERR item exists"u8;
+
+    public static ReadOnlySpan<byte> UnknownArgument => "Unknown argument received"u8;
+
+    /// <summary>The filter of the command's key, for reading. False: there is none, and the error is written.</summary>
+    public static bool TryReadExisting(CommandContext context, DataType type, out Entry entry) =>
+        context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
+
+    /// <summary>Whether the command's key is missing, so that it can be created. If not, the error is written.</summary>
+    public static bool IsKeyFree(CommandContext context, DataType type) =>
+        context.TryWrite(context.Args[1], type, out Entry entry) && (!entry.Exists || Refuse(context, KeyExists));
+
+    /// <summary>Writes an error and returns false.</summary>
+    public static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    {
+        context.Reply.Error(error);
+        return false;
+    }
+
+    /// <summary>
+    /// Whether a filter of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. A short request can ask for gigabytes, which the gate for maxmemory
+    /// does not see. Where keys are evicted they make room afterwards, so only the filter itself must fit.
+    /// </summary>
+    public static bool HasMemory(CommandContext context, long bytes, long addedBytes)
+    {
+        ServerSettings settings = context.Settings;
+        if (settings.MaxMemory == 0 || context.IsReplicated)
+        {
+            return true;
+        }
+
+        long staying = settings.MaxMemoryPolicy.Order == EvictionOrder.None ? context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes : bytes;
+        return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
+    }
+
+    /// <summary>As <see cref="HasMemory"/> for a new filter, and writes the error.</summary>
+    public static bool MayCreate(CommandContext context, long bytes) => HasMemory(context, 0, bytes) || Refuse(context, ErrorText.OutOfMemory);
+
+    /// <summary>Signals a new filter, and propagates it as its header: the command's own arguments leave some parameters to settings, which replicas may have otherwise.</summary>
+    public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)
+    {
+        context.SignalModified(context.Args[1]);
+        context.PropagateInstead(4);
+        context.PropagateArgument(loadCommand);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument(1);
+        context.PropagateArgument(header);
+    }
+
+    /// <summary>Propagates the items from argument <paramref name="first"/> to before <paramref name="end"/> instead of the running command.</summary>
+    public static void PropagateItems(CommandContext context, ReadOnlySpan<byte> insertCommand, int first, int end)
+    {
+        context.PropagateInstead(4 + end - first);
+        context.PropagateArgument(insertCommand);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument("NOCREATE"u8);
+        context.PropagateArgument("ITEMS"u8);
+        for (int i = first; i < end; i++)
+        {
+            context.PropagateArgument(context.Args[i]);
+        }
+    }
+
+    /// <summary>Answers SCANDUMP with the start of <paramref name="rest"/>. Positions count bytes from 1, and a chunk goes with the position behind it.</summary>
+    public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
+    {
+        ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, FilterLimits.ChunkBytesMax)];
+        context.Reply.Array(2);
+        context.Reply.Integer(chunk.IsEmpty ? 0 : position + chunk.Length);
+        context.Reply.Bulk(chunk);
+    }
+
+    /// <summary>Answers SCANDUMP of position 0.</summary>
+    public static void ReplyHeader(CommandContext context, ReadOnlySpan<byte> header)
+    {
+        context.Reply.Array(2);
+        context.Reply.Integer(1);
+        context.Reply.Bulk(header);
+    }
+
+    /// <summary>Where RESERVE has an option; -1 if nowhere. Redis takes the first argument with that text, even the key, and ignores words that it does not know.</summary>
+    public static int IndexOfWord(CommandContext context, ReadOnlySpan<byte> word)
+    {
+        for (int i = 1; i < context.Args.Count; i++)
+        {
+            if (context.IsWord(i, word))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <summary>A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.</summary>
+    public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
+}

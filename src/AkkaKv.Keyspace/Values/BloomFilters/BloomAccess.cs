@@ -1,0 +1,52 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.BloomFilters;
+
+/// <summary>The ways to a Bloom filter in a database. A filter is created from its header, which leaves nothing to settings.</summary>
+public static class BloomAccess
+{
+    /// <summary>Bytes that <see cref="WriteNewHeader"/> writes.</summary>
+    public const int NewHeaderLength = BloomHeader.Length + BloomLayer.Length;
+
+    /// <summary>Reads the filter of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public static BloomView ReadBloom(this Entry entry) => new(entry.Block);
+
+    /// <summary>Changes the filter of an entry of the database.</summary>
+    public static BloomEditor EditBloom(this Database database, Entry entry) => new(database.PlaceOf(entry));
+
+    /// <summary>Writes the header of an empty filter. <see cref="Measure"/> tells whether it is within the limits.</summary>
+    public static void WriteNewHeader(Span<byte> header, long capacity, double errorRate, int expansion, bool isScaling)
+    {
+        var options = BloomOptions.ExactSize | BloomOptions.WideHash | (isScaling ? BloomOptions.None : BloomOptions.NonScaling);
+        MemoryMarshal.Write(header, new BloomHeader { LayerCount = 1, Options = options, Expansion = (uint)expansion });
+        MemoryMarshal.Write(header[BloomHeader.Length..], BloomLayer.For(capacity, isScaling ? errorRate / 2 : errorRate, options));
+    }
+
+    /// <summary>Bytes of the bit arrays that a header describes; -1 if it is damaged or exceeds a limit.</summary>
+    public static long Measure(ReadOnlySpan<byte> header) =>
+        header.Length >= BloomHeader.Length && (header.Length - BloomHeader.Length) % BloomLayer.Length == 0
+            ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))
+            : -1;
+
+    /// <summary>Adds a key, which must not be there, with the filter of a header that <see cref="Measure"/> accepts. No bit is set.</summary>
+    public static BloomEditor CreateBloom(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> header)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(Measure(header));
+        var start = MemoryMarshal.Read<BloomHeader>(header);
+        var heap = database.Contents.Heap;
+        var root = new BloomRoot { Items = start.Items, Options = start.Options, Expansion = start.Expansion };
+        try
+        {
+            foreach (var layer in LayersOf(header))
+                root.Chain.Append(heap, (int)layer.Bytes, new BloomProbes(layer));
+            return new BloomEditor(database.Create(key, DataType.Bloom, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<BloomRoot>(in root))));
+        }
+        catch
+        {
+            root.Chain.Free(heap);
+            throw;
+        }
+    }
+
+    private static ReadOnlySpan<BloomLayer> LayersOf(ReadOnlySpan<byte> header) => MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
+}

@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Keyspace.Values.BloomFilters;
+
+/// <summary>A Bloom filter's options, with the numbers that files have for them.</summary>
+[Flags]
+internal enum BloomOptions : uint
+{
+    None = 0,
+
+    /// <summary>A layer's size is not rounded up to a power of two. Only filters of early RedisBloom versions lack this.</summary>
+    ExactSize = 1,
+
+    /// <summary>Items are hashed to 64 bits instead of 32. Only filters of early RedisBloom versions lack this.</summary>
+    WideHash = 4,
+    NonScaling = 8,
+}
+
+/// <summary>The start of the header that BF.SCANDUMP answers, in its layout. A <see cref="BloomLayer"/> for each layer follows.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1, Size = Length)]
+internal struct BloomHeader
+{
+    public const int Length = 20;
+
+    public ulong Items;
+    public uint LayerCount;
+    public BloomOptions Options;
+    public uint Expansion;
+
+    /// <summary>Bytes of the filter that this header and <paramref name="layers"/> describe; -1 if they contradict each other or exceed a limit.</summary>
+    public readonly long Measure(ReadOnlySpan<BloomLayer> layers)
+    {
+        const BloomOptions known = BloomOptions.ExactSize | BloomOptions.WideHash | BloomOptions.NonScaling;
+        if (layers.IsEmpty || layers.Length != LayerCount || (Options & ~known) != 0 || (Expansion == 0 && (Options & BloomOptions.NonScaling) == 0))
+            return -1;
+        var (bytes, items) = (0L, 0UL);
+        for (var index = 0; index < layers.Length; index++)
+        {
+            if (!FilterLimits.AllowsLayer(index, bytes, layers[index].Bytes) || !layers[index].IsConsistent)
+                return -1;
+            bytes += (long)layers[index].Bytes;
+            items += layers[index].Items;
+        }
+
+        return items == Items ? bytes : -1;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Keyspace.Values.BloomFilters;
+
+/// <summary>Describes one layer of a Bloom filter, in the layout of BF.SCANDUMP's header.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1, Size = Length)]
+public struct BloomLayer
+{
+    internal const int Length = 53;
+
+    // Redis's roundings of ln 2 and its square. More digits would change the size of some filters.
+    private const double Ln2 = 0.693147180559945;
+    private const double Ln2Squared = 0.480453013918201;
+
+    // What the smallest positive error rate needs.
+    private const int HashesMax = 1075;
+
+    // More than any layer holds, and little enough that no sum over the layers overflows.
+    private const ulong CapacityMax = 1UL << 48;
+
+    /// <summary>Length of the bit array.</summary>
+    public ulong Bytes;
+
+    /// <summary>Bits that are used, unless <see cref="Log2Bits"/> tells.</summary>
+    public ulong Bits;
+
+    /// <summary>Items that were added to it.</summary>
+    public ulong Items;
+
+    /// <summary>Its rate of false positives when it is full.</summary>
+    public double ErrorRate;
+
+    /// <summary>What that rate needs.</summary>
+    public double BitsPerItem;
+
+    /// <summary>Bits that an item sets.</summary>
+    public uint Hashes;
+
+    /// <summary>Items that make it full.</summary>
+    public ulong Capacity;
+
+    /// <summary>Unless 0, two to this power bits are used.</summary>
+    public byte Log2Bits;
+
+    /// <summary>The number of bits that hashes are reduced to.</summary>
+    public readonly ulong UsedBits => Log2Bits == 0 ? Bits : 1UL << Log2Bits;
+
+    /// <summary>Whether every probe lies inside the bit array, and the numbers fit each other.</summary>
+    internal readonly bool IsConsistent =>
+        Log2Bits < 64 && UsedBits > 0 && UsedBits <= Bytes * 8 && Bits <= Bytes * 8
+        && ErrorRate is > 0 and < 1
+        && Hashes is > 0 and <= HashesMax && Hashes == Math.Ceiling(Ln2 * BitsPerItem)
+        && Capacity is > 0 and <= CapacityMax && Items <= Capacity;
+
+    /// <summary>An empty layer, sized as Redis does. It has no bytes if it cannot be built.</summary>
+    internal static BloomLayer For(double capacity, double errorRate, BloomOptions options)
+    {
+        var bitsPerItem = -(Math.Log(errorRate) / Ln2Squared);
+        var needed = capacity * bitsPerItem;
+        if (!(needed <= 8.0 * FilterLimits.LayerBytesMax))
+            return default;
+
+        var layer = new BloomLayer { Capacity = (ulong)capacity, ErrorRate = errorRate, BitsPerItem = bitsPerItem, Hashes = (uint)Math.Ceiling(Ln2 * bitsPerItem) };
+        var bits = Math.Max((ulong)needed, 1);
+        if ((options & BloomOptions.ExactSize) == 0)
+        {
+            layer.Log2Bits = (byte)(Math.ILogB(needed) + 1);
+            bits = 1UL << layer.Log2Bits;
+            layer.Capacity += (ulong)(Math.Floor(bits - needed) / bitsPerItem);
+        }
+
+        layer.Bytes = (bits + 63) / 64 * 8;
+        layer.Bits = layer.Bytes * 8;
+        return layer;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Keyspace.Values.BloomFilters;
+
+/// <summary>The value in the block of a Bloom filter's key.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct BloomRoot
+{
+    public LayerChain<BloomProbes> Chain;
+    public ulong Items;
+    public BloomOptions Options;
+    public uint Expansion;
+}
+
+/// <summary>Reads a Bloom filter in place. Valid as long as its entry.</summary>
+public readonly unsafe struct BloomView
+{
+    private readonly BloomRoot* _root;
+
+    internal BloomView(EntryBlock entry) => _root = (BloomRoot*)entry.ValueAddress;
+
+    /// <summary>How many items were added, without those that it seemed to have already.</summary>
+    public long Items => (long)_root->Items;
+
+    /// <summary>The number of layers.</summary>
+    public int LayerCount => _root->Chain.Count;
+
+    /// <summary>Bytes of all bit arrays.</summary>
+    public long DataBytes => _root->Chain.DataBytes;
+
+    /// <summary>Whether it grows when it is full.</summary>
+    public bool IsScaling => (_root->Options & BloomOptions.NonScaling) == 0;
+
+    /// <summary>The factor between the capacities of two layers.</summary>
+    public long Expansion => _root->Expansion;
+
+    /// <summary>Bits of each of an item's hashes.</summary>
+    public int HashWidth => (_root->Options & BloomOptions.WideHash) != 0 ? 64 : 32;
+
+    /// <summary>Bytes that <see cref="WriteHeader"/> writes.</summary>
+    public int HeaderLength => BloomHeader.Length + (LayerCount * BloomLayer.Length);
+
+    internal BloomOptions Options => _root->Options;
+
+    /// <summary>Describes a layer; 0 is the oldest.</summary>
+    public BloomLayer LayerAt(int index)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)LayerCount);
+        return _root->Chain.Layers[index].Shape.Layer;
+    }
+
+    /// <summary>True if the item was added, and at the filter's error rate for one that was not.</summary>
+    public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
+
+    /// <summary>The rest of the layer that has byte <paramref name="offset"/> of all bit arrays in a row; empty if there is no such byte.</summary>
+    public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
+
+    /// <summary>Writes everything but the bit arrays, as BF.SCANDUMP has it.</summary>
+    public void WriteHeader(Span<byte> header)
+    {
+        MemoryMarshal.Write(header, new BloomHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
+        var layers = MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
+        for (var index = 0; index < LayerCount; index++)
+            layers[index] = LayerAt(index);
+    }
+
+    internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;
+
+    internal bool Contains(BloomHash hash)
+    {
+        // The newest layer is the largest, so it most likely has the item.
+        var oldest = _root->Chain.Layers;
+        for (var layer = _root->Chain.Newest; layer >= oldest; layer--)
+        {
+            if (layer->Shape.AreAllSet(layer->Data, hash))
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.CuckooFilters;
+
+/// <summary>The ways to a cuckoo filter in a database.</summary>
+public static class CuckooAccess
+{
+    /// <summary>Reads the filter of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public static CuckooView ReadCuckoo(this Entry entry) => new(entry.Block);
+
+    /// <summary>Changes the filter of an entry of the database.</summary>
+    public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.PlaceOf(entry));
+
+    /// <summary>Adds a key, which must not be there, with the filter of a header that <see cref="CuckooHeader.Measure"/> accepts. All slots are free.</summary>
+    public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooHeader header)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(header.Measure());
+        var heap = database.Contents.Heap;
+        var root = new CuckooRoot(header);
+        try
+        {
+            for (var buckets = header.Buckets; (ulong)root.Chain.Count < header.LayerCount; buckets *= header.Expansion)
+                root.Chain.Append(heap, (int)buckets * header.BucketSize, new CuckooBuckets((uint)buckets, header.BucketSize));
+            return new CuckooEditor(database.Create(key, DataType.Cuckoo, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooRoot>(in root))));
+        }
+        catch
+        {
+            root.Chain.Free(heap);
+            throw;
+        }
+    }
+}

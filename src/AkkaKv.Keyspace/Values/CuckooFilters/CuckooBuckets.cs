@@ -1,0 +1,82 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.CuckooFilters;
+
+/// <summary>What a filter keeps of an item, and a number whose low bits are the first of its two buckets in any layer.</summary>
+internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
+{
+    /// <summary>The number of the other bucket. Applied twice, it leads back.</summary>
+    public ulong Alternative => Home ^ (Fingerprint * 0x5bd1e995UL);
+
+    public static CuckooItem Of(ReadOnlySpan<byte> item)
+    {
+        var hash = MurmurHash.Of64(item, seed: 0);
+        return new((byte)((hash % byte.MaxValue) + 1), hash);
+    }
+}
+
+/// <summary>The buckets of one layer. A slot is a fingerprint or <see cref="Free"/>.</summary>
+internal readonly unsafe struct CuckooBuckets(uint count, int size)
+{
+    public const byte Free = 0;
+
+    public uint Count => count;
+
+    public int Size => size;
+
+    /// <summary>The first slot of the item's two buckets that holds <paramref name="content"/>; null if none does.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public byte* Find(byte* data, CuckooItem item, byte content)
+    {
+        var slot = FindIn(At(data, item.Home), content);
+        return slot != null ? slot : FindIn(At(data, item.Alternative), content);
+    }
+
+    /// <summary>How often the item's buckets have its fingerprint. As in Redis, a bucket that is both of them counts twice.</summary>
+    public int CountOf(byte* data, CuckooItem item) =>
+        new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size).Count(item.Fingerprint);
+
+    /// <summary>
+    /// Stores an item whose buckets are full by displacing a fingerprint to its other bucket, which may displace the next. Victims are taken in turn and not
+    /// at random, so replicas do the same. False: no free slot was reached, and every move is undone.
+    /// </summary>
+    public bool TryDisplace(byte* data, CuckooItem item, int movesMax)
+    {
+        for (var move = 0; move < movesMax; move++)
+        {
+            item = Exchange(data, item, move);
+            item = item with { Home = item.Alternative };
+            var slot = FindIn(At(data, item.Home), Free);
+            if (slot == null)
+                continue;
+            *slot = item.Fingerprint;
+            return true;
+        }
+
+        for (var move = movesMax - 1; move >= 0; move--)
+            item = Exchange(data, item with { Home = item.Alternative }, move);
+        return false;
+    }
+
+    /// <summary>Puts an item into its first bucket, and returns the one that had the slot.</summary>
+    private CuckooItem Exchange(byte* data, CuckooItem item, int move)
+    {
+        var slot = At(data, item.Home) + (move % size);
+        var victim = item with { Fingerprint = *slot };
+        *slot = item.Fingerprint;
+        return victim;
+    }
+
+    private byte* At(byte* data, ulong number) => data + ((number & (count - 1)) * (uint)size);
+
+    private byte* FindIn(byte* bucket, byte content)
+    {
+        for (var slot = bucket; slot < bucket + size; slot++)
+        {
+            if (*slot == content)
+                return slot;
+        }
+
+        return null;
+    }
+}

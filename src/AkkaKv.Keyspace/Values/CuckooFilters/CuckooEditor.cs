@@ -1,0 +1,128 @@
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Keyspace.Values.CuckooFilters;
+
+/// <summary>
+/// Changes a cuckoo filter. Layers, buckets and slots are tried in RedisBloom's order, so that the same commands give the same bytes. Valid as long as its entry.
+/// </summary>
+public readonly unsafe struct CuckooEditor
+{
+    // Deletions, as a share of the remaining items, after which a filter tries to get rid of its newest layer.
+    private const double CompactedFromShare = 0.1;
+
+    private readonly ValuePlace _place;
+
+    internal CuckooEditor(ValuePlace place) => _place = place;
+
+    /// <summary>The filter as it is now.</summary>
+    public CuckooView View => new(_place.Block);
+
+    /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
+    public long NextLayerBytes =>
+        (long)Root->Chain.Newest->Length * Root->Expansion is var bytes && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, (ulong)bytes) ? bytes : 0;
+
+    private CuckooRoot* Root => (CuckooRoot*)_place.Address;
+
+    /// <summary>Adds an item, also once more unless <paramref name="onlyIfAbsent"/>.</summary>
+    public Insertion Add(ReadOnlySpan<byte> item, bool onlyIfAbsent)
+    {
+        var hashed = CuckooItem.Of(item);
+        if (onlyIfAbsent && View.Contains(hashed))
+            return Insertion.Present;
+
+        _place.BeginChange();
+        var root = Root;
+        var newest = root->Chain.Newest;
+        var slot = View.FindNewest(hashed, CuckooBuckets.Free);
+        if (slot != null)
+            *slot = hashed.Fingerprint;
+        else if (!newest->Shape.TryDisplace(newest->Data, hashed, root->IterationsMax))
+            return root->Expansion == 0 ? Insertion.Full : Insertion.NeedsLayer;
+        root->Items++;
+        return Insertion.Added;
+    }
+
+    /// <summary>Removes an item once. False if the filter does not have it.</summary>
+    public bool Delete(ReadOnlySpan<byte> item)
+    {
+        var hashed = CuckooItem.Of(item);
+        var slot = View.FindNewest(hashed, hashed.Fingerprint);
+        if (slot == null)
+            return false;
+
+        _place.BeginChange();
+        var root = Root;
+        *slot = CuckooBuckets.Free;
+        root->Items--;
+        root->Deletions++;
+        if (root->Chain.Count > 1 && root->Deletions > root->Items * CompactedFromShare)
+            Compact(allLayers: false);
+        return true;
+    }
+
+    /// <summary>Moves fingerprints to free slots of older layers, and frees the newest layers if that empties them.</summary>
+    /// <param name="allLayers">Goes on behind the first layer that cannot be emptied.</param>
+    public void Compact(bool allLayers)
+    {
+        _place.BeginChange();
+        var chain = &Root->Chain;
+        for (var layer = chain->Newest; layer > chain->Layers; layer--)
+        {
+            var isEmptied = Drain(layer, chain->Layers);
+            if (isEmptied && layer == chain->Newest)
+                chain->RemoveNewest(_place.Heap);
+            else if (!allLayers)
+                break;
+        }
+
+        Root->Deletions = 0;
+    }
+
+    /// <summary>Adds an empty layer. <see cref="NextLayerBytes"/> must not be 0.</summary>
+    public void Grow()
+    {
+        var bytes = (int)NextLayerBytes;
+        ArgumentOutOfRangeException.ThrowIfZero(bytes);
+        _place.BeginChange();
+        var size = Root->Chain.Newest->Shape.Size;
+        Root->Chain.Append(_place.Heap, bytes, new CuckooBuckets((uint)(bytes / size), size));
+    }
+
+    /// <summary>Overwrites the start of what <see cref="CuckooView.DataFrom"/> returns, which must be long enough.</summary>
+    public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
+    {
+        _place.BeginChange();
+        chunk.CopyTo(Root->Chain.From(offset));
+    }
+
+    /// <summary>Older layers have no more buckets than this one, so a bucket's number here has all the bits that they need. True if nothing is left.</summary>
+    private static bool Drain(Layer<CuckooBuckets>* layer, Layer<CuckooBuckets>* oldest)
+    {
+        var isEmptied = true;
+        var slots = layer->Bytes;
+        for (var index = 0; slots[index..].IndexOfAnyExcept(CuckooBuckets.Free) is >= 0 and var skipped; index++)
+        {
+            index += skipped;
+            if (TryStoreBefore(layer, oldest, new CuckooItem(slots[index], (ulong)(index / layer->Shape.Size))))
+                slots[index] = CuckooBuckets.Free;
+            else
+                isEmptied = false;
+        }
+
+        return isEmptied;
+    }
+
+    private static bool TryStoreBefore(Layer<CuckooBuckets>* end, Layer<CuckooBuckets>* oldest, CuckooItem item)
+    {
+        for (var layer = oldest; layer < end; layer++)
+        {
+            var slot = layer->Shape.Find(layer->Data, item, CuckooBuckets.Free);
+            if (slot == null)
+                continue;
+            *slot = item.Fingerprint;
+            return true;
+        }
+
+        return false;
+    }
+}

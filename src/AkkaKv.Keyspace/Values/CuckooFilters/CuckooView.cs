@@ -1,0 +1,74 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Keyspace.Values.CuckooFilters;
+
+/// <summary>The value in the block of a cuckoo filter's key.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct CuckooRoot(CuckooHeader header)
+{
+    public LayerChain<CuckooBuckets> Chain;
+    public ulong Items = header.Items;
+    public ulong Deletions = header.Deletions;
+    public ushort IterationsMax = header.IterationsMax;
+    public ushort Expansion = header.Expansion;
+}
+
+/// <summary>Reads a cuckoo filter in place. Valid as long as its entry.</summary>
+public readonly unsafe struct CuckooView
+{
+    private readonly CuckooRoot* _root;
+
+    internal CuckooView(EntryBlock entry) => _root = (CuckooRoot*)entry.ValueAddress;
+
+    /// <summary>The number of layers.</summary>
+    public int LayerCount => _root->Chain.Count;
+
+    /// <summary>Bytes of all buckets.</summary>
+    public long DataBytes => _root->Chain.DataBytes;
+
+    /// <summary>Everything but the buckets.</summary>
+    public CuckooHeader Header => new()
+    {
+        Items = _root->Items,
+        Buckets = _root->Chain.Layers->Shape.Count,
+        Deletions = _root->Deletions,
+        LayerCount = (ulong)LayerCount,
+        BucketSize = (ushort)_root->Chain.Layers->Shape.Size,
+        IterationsMax = _root->IterationsMax,
+        Expansion = _root->Expansion,
+    };
+
+    /// <summary>True if the item was added and not deleted, and now and then for another.</summary>
+    public bool Contains(ReadOnlySpan<byte> item) => Contains(CuckooItem.Of(item));
+
+    /// <summary>How often the filter has the item, or more.</summary>
+    public long CountOf(ReadOnlySpan<byte> item)
+    {
+        var hashed = CuckooItem.Of(item);
+        var count = 0L;
+        for (var layer = _root->Chain.Newest; layer >= _root->Chain.Layers; layer--)
+            count += layer->Shape.CountOf(layer->Data, hashed);
+        return count;
+    }
+
+    /// <summary>The rest of the layer that has byte <paramref name="offset"/> of all buckets in a row; empty if there is no such byte.</summary>
+    public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
+
+    internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;
+
+    internal bool Contains(CuckooItem item) => FindNewest(item, item.Fingerprint) != null;
+
+    /// <summary>A slot of the item's buckets that holds <paramref name="content"/>, in the newest layer that has one; null if none does.</summary>
+    internal byte* FindNewest(CuckooItem item, byte content)
+    {
+        for (var layer = _root->Chain.Newest; layer >= _root->Chain.Layers; layer--)
+        {
+            var slot = layer->Shape.Find(layer->Data, item, content);
+            if (slot != null)
+                return slot;
+        }
+
+        return null;
+    }
+}

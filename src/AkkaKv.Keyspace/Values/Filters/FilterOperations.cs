@@ -1,0 +1,104 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Filters;
+
+/// <summary>What Bloom and cuckoo filters have in common: their root begins with a <see cref="LayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
+internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IStructureOperations
+    where TShape : unmanaged
+{
+    // A filter that is larger is moved in chunks of this size: RESTORE cannot carry every filter, and needs several copies of the one it carries.
+    private const int MovedChunkBytes = 1024 * 1024;
+
+    /// <summary>The command that takes a header or a chunk.</summary>
+    protected abstract ReadOnlySpan<byte> LoadCommand { get; }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    {
+        budget -= ChainOf(entry)->Count;
+        ChainOf(entry)->Free(heap);
+        return true;
+    }
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        var source = ChainOf(entry);
+        var target = ChainOf(copy);
+        *target = default;
+        try
+        {
+            for (var index = 0; index < source->Count; index++)
+                target->Append(heap, source->Layers[index].Bytes, source->Layers[index].Shape);
+        }
+        catch (OutOfMemoryException)
+        {
+            target->Free(heap);
+            throw;
+        }
+    }
+
+    public long CostOf(EntryBlock entry) => ChainOf(entry)->Cost;
+
+    public TableRoot* TableOf(EntryBlock entry) => null;
+
+    public TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    internal sealed override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        digest.Mix(HeaderOf(entry));
+        var chain = ChainOf(entry.Block);
+        for (var index = 0; index < chain->Count; index++)
+            digest.Mix(chain->Layers[index].Bytes);
+    }
+
+    internal sealed override void Rewrite(Entry entry, ICommandOutput output)
+    {
+        var chain = ChainOf(entry.Block);
+        if (chain->DataBytes <= MovedChunkBytes)
+        {
+            output.Restore(entry);
+            return;
+        }
+
+        var commands = output.Commands;
+        Begin(commands, 2, "DEL"u8, entry);
+        WriteChunk(commands, entry, 1, HeaderOf(entry));
+        for (long offset = 0; offset < chain->DataBytes;)
+        {
+            var rest = chain->From(offset);
+            var chunk = rest[..Math.Min(rest.Length, MovedChunkBytes)];
+            offset += chunk.Length;
+            if (chunk.ContainsAnyExcept((byte)0))
+                WriteChunk(commands, entry, offset + 1, chunk);
+        }
+
+        if (entry.ExpireAtMs == Database.NoExpiry)
+            return;
+        Begin(commands, 3, "PEXPIREAT"u8, entry);
+        commands.Argument(entry.ExpireAtMs);
+    }
+
+    /// <summary>The next field, which must be a number of at most <paramref name="max"/>.</summary>
+    protected static ulong TakeAtMost(ModuleFields fields, ulong max) =>
+        fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
+
+    /// <summary>What SCANDUMP answers first.</summary>
+    protected abstract byte[] HeaderOf(Entry entry);
+
+    private static LayerChain<TShape>* ChainOf(EntryBlock entry) => (LayerChain<TShape>*)entry.ValueAddress;
+
+    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, Entry entry)
+    {
+        commands.Begin(argumentCount);
+        commands.Argument(name);
+        commands.Argument(entry.Key);
+    }
+
+    private void WriteChunk(ICommandWriter commands, Entry entry, long position, ReadOnlySpan<byte> chunk)
+    {
+        Begin(commands, 4, LoadCommand, entry);
+        commands.Argument(position);
+        commands.Argument(chunk);
+    }
+}
