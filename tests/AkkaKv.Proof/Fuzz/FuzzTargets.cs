@@ -11,6 +11,7 @@ internal static class FuzzTargets
         (RdbTarget.TargetName, () => new RdbTarget()),
         (AofTarget.TargetName, () => new AofTarget()),
         (DumpTarget.TargetName, () => new DumpTarget()),
+        (SketchTarget.TargetName, () => new SketchTarget()),
         (ArchiveTarget.TargetName, () => new ArchiveTarget()),
         (ReplicationTarget.TargetName, () => new ReplicationTarget()),
         (HoconTarget.TargetName, () => new HoconTarget()),

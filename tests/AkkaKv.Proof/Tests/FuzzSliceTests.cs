@@ -12,6 +12,7 @@ public sealed class FuzzSliceTests
     [InlineData("rdb", 2_000)]
     [InlineData("aof", 500)]
     [InlineData("dump", 10_000)]
+    [InlineData("sketch", 5_000)]
     [InlineData("archive", 2_000)]
     [InlineData("replication", 10_000)]
     [InlineData("hocon", 10_000)]

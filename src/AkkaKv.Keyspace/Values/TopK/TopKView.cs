@@ -12,8 +12,8 @@ public readonly ref struct TopKView
     /// <summary>Most bytes of all listed items together.</summary>
     public const int ItemBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Most rows. Every item is hashed once for each.</summary>
-    public const int DepthMax = 65_536;
+    /// <summary>Most rows. Every item is hashed, and may decay a bucket, once for each.</summary>
+    public const int DepthMax = 4096;
 
     private const uint FingerprintSeed = 1919;
 
