@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
@@ -150,7 +151,7 @@ internal static class CountMinCommands
     {
         if (!context.Require(depth >= 1 && width < long.MaxValue / depth, "CMS: invalid init arguments"u8)
             || !context.Require(CountMinView.Allows(width, depth), "CMS: Insufficient memory to create the key"u8)
-            || !context.HasRoomFor(CountMinView.SizeOf((int)width, (int)depth)))
+            || !FilterRules.MayCreate(context, CountMinView.SizeOf((int)width, (int)depth)))
         {
             return false;
         }

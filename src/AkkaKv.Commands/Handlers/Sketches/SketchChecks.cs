@@ -1,6 +1,3 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Execution.Eviction;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Sketches;
@@ -8,9 +5,6 @@ namespace AkkaKv.Commands.Handlers.Sketches;
 /// <summary>What the commands on count-min sketches, top-k lists and t-digests check alike. A check that returns false has written the error.</summary>
 internal static class SketchChecks
 {
-    // Up to this size a new value may pass maxmemory, as that of any other command may.
-    private const int NegligibleBytes = 64 * 1024;
-
     /// <summary>Writes <paramref name="error"/> unless the condition holds.</summary>
     public static bool Require(this CommandContext context, bool condition, ReadOnlySpan<byte> error)
     {
@@ -37,19 +31,6 @@ internal static class SketchChecks
     public static bool TryFindSketch(this CommandContext context, int index, DataType type, bool forWrite, ReadOnlySpan<byte> missing, out Entry entry) =>
         (forWrite ? context.TryWrite(context.Args[index], type, out entry) : context.TryRead(context.Args[index], type, out entry))
         && context.Require(entry.Exists, missing);
-
-    /// <summary>Whether maxmemory allows a new value of this size. The gate cannot tell, because the request is short.</summary>
-    public static bool HasRoomFor(this CommandContext context, long bytes)
-    {
-        long limit = context.Settings.MaxMemory;
-        if (limit == 0 || bytes <= NegligibleBytes || context.IsReplicated)
-        {
-            return true;
-        }
-
-        long staying = context.Settings.MaxMemoryPolicy.Order == EvictionOrder.None ? context.Engine.MemoryLimit.CountedBytes : 0;
-        return context.Require(staying + bytes <= limit, ErrorText.OutOfMemory);
-    }
 
     /// <summary>The first argument from <paramref name="start"/> on that is this word, or -1.</summary>
     public static int IndexOfWord(this CommandContext context, int start, ReadOnlySpan<byte> word)

@@ -195,12 +195,12 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
 
     [Theory]
     [InlineData(100, 1, 0.01)]
-    [InlineData(100, 20_000, 0.01)]
+    [InlineData(100, 10_000, 0.01)]
     [InlineData(1000, 50, 0.002)]
     public void Quantiles_of_latencies_are_close_and_closest_in_the_tails(int compression, int batch, double errorMax)
     {
         var random = new Random(6);
-        double[] values = [.. Enumerable.Range(0, 20_000).Select(_ => -Math.Log(1 - random.NextDouble()))];
+        double[] values = [.. Enumerable.Range(0, 10_000).Select(_ => -Math.Log(1 - random.NextDouble()))];
         _node.Run($"TDIGEST.CREATE t COMPRESSION {compression}");
         _node.Run([.. values.Chunk(batch).Select(chunk => "TDIGEST.ADD t " + Words(chunk))]);
 

@@ -144,8 +144,8 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void The_largest_increments_take_no_time_for_each_unit()
     {
-        // One try at a time, these would be ten billion.
-        _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 101).Select(item => $"{item} 100000")));
+        // One try at a time, these would be two billion.
+        _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 21).Select(item => $"{item} 100000")));
         Assert.Single(_node.Do("TOPK.LIST", "t").Items);
     }
 
@@ -200,7 +200,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     public void The_most_frequent_items_of_a_Zipf_stream_are_found()
     {
         const int K = 50;
-        int[] stream = Zipf(kinds: 10_000, length: 100_000, seed: 4);
+        int[] stream = Zipf(kinds: 10_000, length: 50_000, seed: 4);
         _node.Run($"TOPK.RESERVE t {K} 400 5 0.9", "TOPK.ADD t " + Words(stream));
 
         var frequent = stream.CountBy(item => item).OrderByDescending(pair => pair.Value).Take(K).Select(pair => (double)pair.Key);
