@@ -8,6 +8,9 @@ public static unsafe class JsonAccess
     /// <summary>The top value of an entry's document.</summary>
     public static JsonValue ReadJson(this Database database, Entry entry) => RootOf(entry);
 
+    /// <summary>The <see cref="JsonValue.TextSize"/> of an entry's document without a visit; 0 for one that is too small to keep it.</summary>
+    public static long KnownJsonTextSize(this Database database, Entry entry) => entry.Block.IsStructured ? JsonRoot.Of(entry.Block)->TextSize : 0;
+
     /// <summary>Changes the document of an entry of the database.</summary>
     public static JsonEditor EditJson(this Database database, Entry entry) => new(database.PlaceOf(entry));
 

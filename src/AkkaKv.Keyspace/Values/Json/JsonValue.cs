@@ -158,6 +158,19 @@ public readonly unsafe struct JsonValue
         return false;
     }
 
+    /// <summary>The child of a stored container at a position that it has.</summary>
+    internal JsonChild ChildAt(int position)
+    {
+        if (JsonTag.IsTable(_at))
+        {
+            var table = JsonTable.Of(_at);
+            return new JsonChild(position, table->HasNames ? JsonTable.Row(table, position) : null, JsonTable.ValueCell(table, position));
+        }
+
+        var start = JsonTarget.StartOf(_at, position);
+        return *_at == JsonTag.Object ? new JsonChild(position, start, start + JsonTag.SizeOf(start)) : new JsonChild(position, null, start);
+    }
+
     /// <summary>The elements or members in their order; none for any other kind.</summary>
     public JsonChildren GetEnumerator() => new(_at);
 

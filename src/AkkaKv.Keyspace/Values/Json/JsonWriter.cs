@@ -30,7 +30,10 @@ public sealed unsafe class JsonWriter
     /// <summary>The text so far, valid until the next call.</summary>
     public ReadOnlySpan<byte> Written => new(_text.Start, _text.Length);
 
-    /// <summary>Whether the text would be longer than <see cref="LengthMax"/>. The writer has stopped then, and <see cref="Written"/> is incomplete.</summary>
+    /// <summary>Bytes that this text may have, at most <see cref="LengthMax"/>. Set it before writing; <see cref="Reset"/> lifts it.</summary>
+    public int LengthLimit { get; set; } = LengthMax;
+
+    /// <summary>Whether the text would be longer than <see cref="LengthLimit"/>. The writer has stopped then, and <see cref="Written"/> is incomplete.</summary>
     public bool IsTooLong { get; private set; }
 
     /// <summary>Begins another text, and frees the memory of a long one.</summary>
@@ -38,6 +41,7 @@ public sealed unsafe class JsonWriter
     {
         _text.Reset();
         _level = 0;
+        LengthLimit = LengthMax;
         IsTooLong = false;
     }
 
@@ -117,7 +121,7 @@ public sealed unsafe class JsonWriter
     /// <summary>Writes bytes as they are.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length > LengthMax - _text.Length)
+        if (bytes.Length > LengthLimit - _text.Length)
             IsTooLong = true;
         else
             _text.Append(bytes);
@@ -125,7 +129,7 @@ public sealed unsafe class JsonWriter
 
     private void Append(byte character)
     {
-        if (_text.Length == LengthMax)
+        if (_text.Length == LengthLimit)
             IsTooLong = true;
         else
             *_text.Take(1) = character;
