@@ -1,0 +1,117 @@
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>One side of a comparison: a value of the document or a literal of the path.</summary>
+internal readonly ref struct FilterOperand
+{
+    public FilterOperand(JsonValue value)
+    {
+        Kind = value.Kind;
+        switch (Kind)
+        {
+            case JsonKind.Boolean:
+                Integer = value.Boolean ? 1 : 0;
+                break;
+            case JsonKind.Integer:
+                Float = (long)(Integer = value.Integer);
+                break;
+            case JsonKind.Unsigned:
+                (Kind, Integer, Float) = (JsonKind.Integer, value.Unsigned, value.Unsigned);
+                break;
+            case JsonKind.Float:
+                Float = value.Float;
+                break;
+            case JsonKind.String:
+                Text = value.Text;
+                break;
+            default:
+                Container = value;
+                break;
+        }
+    }
+
+    public FilterOperand(JsonPath path, scoped in PathNode literal)
+    {
+        Kind = literal.Kind switch
+        {
+            PathNodeKind.Text => JsonKind.String,
+            PathNodeKind.Integer => JsonKind.Integer,
+            PathNodeKind.Float => JsonKind.Float,
+            PathNodeKind.Boolean => JsonKind.Boolean,
+            _ => JsonKind.Null,
+        };
+        Integer = literal.Number;
+        Float = Kind == JsonKind.Float ? BitConverter.Int64BitsToDouble(literal.Number) : literal.Number;
+        Text = Kind == JsonKind.String ? path.TextOf(literal) : default;
+    }
+
+    /// <summary>Never Unsigned: all integers are Integer.</summary>
+    public JsonKind Kind { get; }
+
+    /// <summary>An integer, or a boolean as 0 or 1.</summary>
+    public Int128 Integer { get; }
+
+    /// <summary>A number of either kind.</summary>
+    public double Float { get; }
+
+    public ReadOnlySpan<byte> Text { get; }
+
+    public JsonValue Container { get; }
+}
+
+/// <summary>The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.</summary>
+internal sealed class FilterComparison(PathBudget budget)
+{
+    /// <summary>So many bytes of a string or a name count as one step.</summary>
+    public const int BytesPerStep = 32;
+
+    private readonly PatternCache _patterns = new(budget);
+
+    public void Begin() => _patterns.Begin();
+
+    public void Trim() => _patterns.Trim();
+
+    public bool Holds(PathNodeKind comparison, in FilterOperand left, in FilterOperand right) => budget.TrySpend(1) && comparison switch
+    {
+        PathNodeKind.Equal => left.Kind is JsonKind.Array or JsonKind.Object ? left.Kind == right.Kind && AreEqual(left.Container, right.Container) : Order(left, right) == 0,
+        PathNodeKind.Less => Order(left, right) < 0,
+        PathNodeKind.LessOrEqual => Order(left, right) <= 0,
+        PathNodeKind.Greater => Order(left, right) > 0,
+        PathNodeKind.GreaterOrEqual => Order(left, right) >= 0,
+        _ => left.Kind == JsonKind.String && right.Kind == JsonKind.String && _patterns.IsMatch(left.Text, right.Text),
+    };
+
+    /// <summary>Null: they have no order.</summary>
+    private int? Order(in FilterOperand left, in FilterOperand right) => (left.Kind, right.Kind) switch
+    {
+        (JsonKind.Integer, JsonKind.Integer) or (JsonKind.Boolean, JsonKind.Boolean) => left.Integer.CompareTo(right.Integer),
+        (JsonKind.Integer or JsonKind.Float, JsonKind.Integer or JsonKind.Float) => left.Float.CompareTo(right.Float),
+        (JsonKind.String, JsonKind.String) when budget.TrySpend(Math.Min(left.Text.Length, right.Text.Length) / BytesPerStep) => left.Text.SequenceCompareTo(right.Text),
+        (JsonKind.Null, JsonKind.Null) => 0,
+        _ => null,
+    };
+
+    private bool AreEqual(JsonValue left, JsonValue right)
+    {
+        (int count, int rightCount) = (left.Count, right.Count);
+        if (!budget.TrySpendOnSearch(count) || !budget.TrySpendOnSearch(rightCount) || count != rightCount)
+        {
+            return false;
+        }
+
+        JsonChildren others = right.GetEnumerator();
+        foreach (JsonChild child in left)
+        {
+            // Elements have empty names, and members mostly stand in the same order.
+            others.MoveNext();
+            JsonValue other = others.Current.Value;
+            bool isFound = budget.TrySpend(child.Name.Length / BytesPerStep)
+                && (child.Name.SequenceEqual(others.Current.Name) || (budget.TrySpendOnSearch(count) && right.TryGetMember(child.Name, out _, out other)));
+            if (!isFound || !Holds(PathNodeKind.Equal, new FilterOperand(child.Value), new FilterOperand(other)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,119 @@
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>What a path has selected, in the path's order. A value that it selects twice is there twice. The values are valid until the document is edited.</summary>
+public sealed class JsonMatches
+{
+    private const int KeptLength = 1024;
+
+    private readonly Comparison<int> _inEditOrder;
+    private readonly Comparison<int> _byParent;
+    private Match[] _matches = new Match[16];
+    private int[] _positions = new int[64];
+    private int[] _order = new int[16];
+    private int _positionCount;
+
+    /// <summary>An empty list.</summary>
+    public JsonMatches()
+    {
+        _inEditOrder = (first, second) => LocationOf(second).SequenceCompareTo(LocationOf(first)) is var order and not 0 ? order : first - second;
+        _byParent = (first, second) =>
+            LocationOf(second)[..^1].SequenceCompareTo(LocationOf(first)[..^1]) is var order and not 0 ? order : LocationOf(first)[^1] - LocationOf(second)[^1];
+    }
+
+    /// <summary>How many there are.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The room that they take; see <see cref="JsonPathLimits.CellsBase"/>.</summary>
+    internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
+
+    /// <summary>The value of a match.</summary>
+    public JsonValue this[int index] => _matches[index].Value;
+
+    /// <summary>The positions that lead from the root to a match; empty if locations were not asked for.</summary>
+    public ReadOnlySpan<int> LocationOf(int index) => _positions.AsSpan(_matches[index].Start, _matches[index].Depth);
+
+    /// <summary>
+    /// The indexes of the matches in an order in which an edit leaves the locations of the following ones valid: descendants before their ancestors, and later
+    /// children before earlier ones. Matches of the same value follow each other in the path's order.
+    /// </summary>
+    public Span<int> InEditOrder()
+    {
+        if (_order.Length < Count)
+        {
+            _order = new int[_matches.Length];
+        }
+
+        // Most paths select in the document's order, which is the opposite one.
+        Span<int> order = _order.AsSpan(0, Count);
+        bool isSorted = true;
+        for (int i = 0; i < order.Length; i++)
+        {
+            order[i] = order.Length - 1 - i;
+            isSorted = isSorted && (i == 0 || _inEditOrder(order[i - 1], order[i]) < 0);
+        }
+
+        if (!isSorted)
+        {
+            order.Sort(_inEditOrder);
+        }
+
+        return order;
+    }
+
+    /// <summary>As <see cref="InEditOrder"/>, without repeated matches and without those that lie inside of another.</summary>
+    public Span<int> OutermostInEditOrder()
+    {
+        Span<int> order = InEditOrder();
+        int kept = order.Length - 1;
+        for (int i = kept - 1; i >= 0; i--)
+        {
+            if (!LocationOf(order[i]).StartsWith(LocationOf(order[kept])))
+            {
+                order[--kept] = order[i];
+            }
+        }
+
+        return order[Math.Max(kept, 0)..];
+    }
+
+    /// <summary>The outermost matches for their removal: siblings follow each other in the document's order, and their parents come in edit order. The root must not be one.</summary>
+    public ReadOnlySpan<int> OutermostByParent()
+    {
+        Span<int> order = OutermostInEditOrder();
+        order.Sort(_byParent);
+        return order;
+    }
+
+    /// <summary>Removes all matches, and gives back buffers that many have made large.</summary>
+    public void Trim()
+    {
+        Clear();
+        if (_matches.Length > KeptLength || _positions.Length > 8 * KeptLength)
+        {
+            (_matches, _positions, _order) = (new Match[KeptLength], new int[8 * KeptLength], new int[KeptLength]);
+        }
+    }
+
+    internal void Clear() => (Count, _positionCount) = (0, 0);
+
+    internal void Add(JsonValue value, ReadOnlySpan<int> location)
+    {
+        if (Count == _matches.Length)
+        {
+            Array.Resize(ref _matches, Count * 2);
+        }
+
+        if (_positionCount + location.Length > _positions.Length)
+        {
+            Array.Resize(ref _positions, (int)Math.Min(2L * (_positionCount + location.Length), Array.MaxLength));
+        }
+
+        _matches[Count++] = new Match(value, _positionCount, location.Length);
+        foreach (int position in location)
+        {
+            _positions[_positionCount++] = position;
+        }
+    }
+
+    private readonly record struct Match(JsonValue Value, int Start, int Depth);
+}

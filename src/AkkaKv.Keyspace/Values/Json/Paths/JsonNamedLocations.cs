@@ -1,0 +1,74 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>Locations that are kept by the names of their members, so that they can be looked for again after any edit.</summary>
+public sealed class JsonNamedLocations
+{
+    private const int KeptLength = 4096;
+    private const int IsElement = -1;
+
+    // A member has the start and the length of its name; an element has its index.
+    private readonly List<(int Start, int Length)> _steps = [];
+    private readonly List<int> _ends = [];
+    private readonly List<byte> _names = [];
+
+    /// <summary>How many there are.</summary>
+    public int Count => _ends.Count;
+
+    /// <summary>Adds a location of <paramref name="document"/>, and returns how many bytes that has taken.</summary>
+    public long Add(JsonValue document, ReadOnlySpan<int> location)
+    {
+        int namesBefore = _names.Count;
+        foreach (int position in location)
+        {
+            JsonChild child = document.ChildAt(position);
+            _steps.Add(document.Kind == JsonKind.Array ? (position, IsElement) : (_names.Count, child.Name.Length));
+            _names.AddRange(child.Name);
+            document = child.Value;
+        }
+
+        _ends.Add(_steps.Count);
+        return (location.Length * 8L) + (_names.Count - namesBefore);
+    }
+
+    /// <summary>Looks for the one at <paramref name="index"/> in the document as it is now.</summary>
+    /// <param name="index">Which one.</param>
+    /// <param name="document">The root.</param>
+    /// <param name="location">Gets the positions; it has room for <see cref="JsonLimits.DepthMax"/>.</param>
+    /// <param name="depth">How many they are.</param>
+    public bool TryFind(int index, JsonValue document, Span<int> location, out int depth)
+    {
+        depth = 0;
+        foreach ((int start, int length) in CollectionsMarshal.AsSpan(_steps)[(index == 0 ? 0 : _ends[index - 1]).._ends[index]])
+        {
+            if (document.Kind != (length == IsElement ? JsonKind.Array : JsonKind.Object))
+            {
+                return false;
+            }
+
+            location[depth] = start;
+            if (length == IsElement ? !(document = document.ElementAt(start)).Exists
+                : !document.TryGetMember(CollectionsMarshal.AsSpan(_names).Slice(start, length), out location[depth], out document))
+            {
+                return false;
+            }
+
+            depth++;
+        }
+
+        return true;
+    }
+
+    /// <summary>Removes all, and gives back buffers that many have made large.</summary>
+    public void Clear()
+    {
+        _steps.Clear();
+        _ends.Clear();
+        _names.Clear();
+        if (_steps.Capacity > KeptLength || _ends.Capacity > KeptLength || _names.Capacity > 8 * KeptLength)
+        {
+            _steps.Capacity = _ends.Capacity = _names.Capacity = 0;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>
+/// A compiled path in one of RedisJSON's two dialects. It holds a copy of its text, so it may be kept; and it may be compiled again and again, which
+/// allocates nothing once its buffers are large enough.
+/// </summary>
+/// <remarks>
+/// A path that is <c>$</c> or begins with <c>$.</c> or <c>$[</c> is JSONPath. Any other is a legacy path, which means the same as with <c>$</c> or
+/// <c>$.</c> in front; only the replies of commands differ.
+/// </remarks>
+public sealed class JsonPath
+{
+    private const int KeptNodes = 256;
+    private const int KeptTextLength = 4096;
+
+    // An error repeats so much of the path on each side of the position.
+    private const int ShownMax = 128;
+
+    private PathNode[] _nodes = new PathNode[16];
+    private byte[] _text = new byte[128];
+    private int _nodeCount;
+    private int _errorPosition;
+    private string _errorReason = "";
+
+    /// <summary>Whether it is in the legacy dialect. Also known after a failure.</summary>
+    public bool IsLegacy { get; private set; }
+
+    /// <summary>Whether it selects the document itself.</summary>
+    public bool IsRoot => FirstStep == PathNode.None;
+
+    /// <summary>Whether it consists of single names and indexes, and so selects one value at most.</summary>
+    public bool IsDefinite { get; private set; }
+
+    internal int FirstStep { get; private set; } = PathNode.None;
+
+    internal PathNode[] Nodes => _nodes;
+
+    /// <summary>Compiles <paramref name="text"/> in the place of the path before. After a failure, <see cref="DescribeError"/> says why, and the path must not be evaluated.</summary>
+    public bool TryParse(ReadOnlySpan<byte> text)
+    {
+        IsLegacy = IsLegacyText(text);
+        _nodeCount = 0;
+        if (text.Length > JsonPathLimits.LengthMax)
+        {
+            return Fail(JsonPathLimits.LengthMax, "the path is too long");
+        }
+
+        ReadOnlySpan<byte> prefix = PrefixOf(text);
+        int length = prefix.Length + text.Length;
+        if (length > _text.Length)
+        {
+            _text = new byte[Math.Max(length, KeptTextLength)];
+        }
+
+        (_text[0], _text[1]) = ((byte)'$', (byte)'.');
+        text.CopyTo(_text.AsSpan(prefix.Length));
+        var parser = new PathParser(this, _text.AsSpan(0, text is [(byte)'.'] ? 1 : length));
+        if (!parser.TryReadPath(out int first))
+        {
+            return false;
+        }
+
+        FirstStep = first;
+        IsDefinite = parser.IsDefinite;
+        return true;
+    }
+
+    /// <summary>Whether <paramref name="text"/> is in the legacy dialect.</summary>
+    public static bool IsLegacyText(ReadOnlySpan<byte> text) => text is not ([(byte)'$'] or [(byte)'$', (byte)'.' or (byte)'[', ..]);
+
+    /// <summary>Why <paramref name="text"/> was refused, in RedisJSON's form and with one character for each byte. The position counts in the path with <c>$</c> in front.</summary>
+    public string DescribeError(ReadOnlySpan<byte> text)
+    {
+        string path = Encoding.Latin1.GetString(PrefixOf(text)) + Encoding.Latin1.GetString(text[..Math.Min(text.Length, _errorPosition + ShownMax)]);
+        string before = path[Math.Max(0, _errorPosition - ShownMax).._errorPosition];
+        string shown = _errorPosition == path.Length ? $"{before} <<<<----" : $"{before} ---->>>> {path[_errorPosition..]}";
+        return $"Error occurred on position {_errorPosition}, \"{shown}\", {_errorReason}.";
+    }
+
+    /// <summary>The name that a definite path ends with. False: it is the root, or ends with an index.</summary>
+    public bool TryGetLastName(out ReadOnlySpan<byte> name)
+    {
+        bool endsWithName = _nodeCount > 0 && _nodes[_nodeCount - 1].Kind == PathNodeKind.Member;
+        name = endsWithName ? TextOf(_nodes[_nodeCount - 1]) : default;
+        return endsWithName;
+    }
+
+    /// <summary>Forgets the path, and gives back buffers that a long one has made large.</summary>
+    public void Trim()
+    {
+        (FirstStep, _nodeCount) = (PathNode.None, 0);
+        if (_nodes.Length > KeptNodes)
+        {
+            _nodes = new PathNode[KeptNodes];
+        }
+
+        if (_text.Length > KeptTextLength)
+        {
+            _text = new byte[KeptTextLength];
+        }
+    }
+
+    internal ReadOnlySpan<byte> TextOf(scoped in PathNode node) => _text.AsSpan(node.First, node.Second);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal int Add(PathNodeKind kind, int first = 0, int second = 0, long number = 0)
+    {
+        if (_nodeCount == _nodes.Length)
+        {
+            Array.Resize(ref _nodes, _nodeCount * 2);
+        }
+
+        _nodes[_nodeCount] = new PathNode { Kind = kind, Next = PathNode.None, First = first, Second = second, Number = number };
+        return _nodeCount++;
+    }
+
+    /// <summary>Notes an error; always false.</summary>
+    internal bool Fail(int position, string reason)
+    {
+        (_errorPosition, _errorReason) = (position, reason);
+        return false;
+    }
+
+    private static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> text) => !IsLegacyText(text) ? default : text is [(byte)'.', ..] ? "$"u8 : "$."u8;
+}

@@ -1,0 +1,302 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>Evaluates paths in documents, as RedisJSON does, within the limits of <see cref="JsonPathLimits"/>. It reuses its buffers, so each thread needs its own.</summary>
+public sealed class JsonPathEvaluator
+{
+    private const int KeptTerms = 1024;
+
+    /// <summary>The depth of a walk that finds the values of a filter's term, and so has no location.</summary>
+    private const int InTerm = -1;
+
+    private readonly PathBudget _budget = new();
+    private readonly FilterComparison _comparison;
+    private readonly int[] _location = new int[JsonLimits.DepthMax + 1];
+
+    // The values of the terms that are being compared, as a stack.
+    private readonly List<JsonValue> _terms = [];
+    private JsonValue _document;
+    private JsonPath _path = new();
+    private bool _keepsLocations;
+
+    /// <summary>An evaluator without a document.</summary>
+    public JsonPathEvaluator() => _comparison = new FilterComparison(_budget);
+
+    /// <summary>What the last path has selected.</summary>
+    public JsonMatches Matches { get; } = new();
+
+    /// <summary>Why the last path was given up.</summary>
+    public JsonPathFailure Failure => _budget.Failure;
+
+    /// <summary>Turns to the first document of a command. All paths that follow share one budget of steps.</summary>
+    /// <param name="document">Its root.</param>
+    /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
+    public void Begin(JsonValue document, bool isLimited = true)
+    {
+        _document = document;
+        _budget.Begin(document, isLimited);
+        _comparison.Begin();
+    }
+
+    /// <summary>Turns to a further document of the same command, which adds only its size to the budget.</summary>
+    public void Continue(JsonValue document)
+    {
+        _document = document;
+        _budget.Continue(document);
+    }
+
+    /// <summary>Puts what <paramref name="path"/> selects into <see cref="Matches"/>. False: see <see cref="Failure"/>.</summary>
+    public bool TrySelect(JsonPath path, bool withLocations)
+    {
+        if (path.IsDefinite)
+        {
+            SelectDefinite(path, withLocations, isParent: false);
+            return true;
+        }
+
+        Matches.Clear();
+        _terms.Clear();
+        (_path, _keepsLocations) = (path, withLocations);
+        Walk(path.FirstStep, _document, 0);
+        return !_budget.HasFailed;
+    }
+
+    /// <summary>Puts the value that holds what a definite path names into <see cref="Matches"/>, if there is one, with its location.</summary>
+    public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
+
+    /// <summary>Charges work that a command does for its matches. False: see <see cref="Failure"/>.</summary>
+    public bool TrySpend(long steps) => _budget.TrySpend(steps);
+
+    /// <summary>Gives back buffers that a large result has made large.</summary>
+    public void Trim()
+    {
+        Matches.Trim();
+        _comparison.Trim();
+        if (_terms.Capacity > KeptTerms)
+        {
+            _terms.Clear();
+            _terms.Capacity = KeptTerms;
+        }
+    }
+
+    /// <summary>A negative index counts from the end. Unlike in RFC 9535, one before the first element means the first.</summary>
+    private static int Place(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool TryStep(JsonPath path, in PathNode step, JsonValue value, out int position, out JsonValue child)
+    {
+        (position, child) = (0, default);
+        if (step.Kind == PathNodeKind.Member)
+        {
+            return value.Kind == JsonKind.Object && value.TryGetMember(path.TextOf(step), out position, out child);
+        }
+
+        if (value.Kind != JsonKind.Array)
+        {
+            return false;
+        }
+
+        position = step.First >= 0 ? step.First : Place(step.First, value.Count);
+        child = value.ElementAt(position);
+        return child.Exists;
+    }
+
+    /// <summary>Needs no budget: it takes no more steps than the document is deep.</summary>
+    private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
+    {
+        Matches.Clear();
+        PathNode[] nodes = path.Nodes;
+        JsonValue value = _document;
+        int depth = 0;
+        for (int step = path.FirstStep; step != PathNode.None && !(isParent && nodes[step].Next == PathNode.None); step = nodes[step].Next)
+        {
+            if (!TryStep(path, nodes[step], value, out _location[depth++], out value))
+            {
+                return;
+            }
+        }
+
+        Matches.Add(value, _location.AsSpan(0, withLocations ? depth : 0));
+    }
+
+    /// <summary>Applies the steps from <paramref name="at"/> on to <paramref name="value"/>.</summary>
+    private void Walk(int at, JsonValue value, int depth)
+    {
+        if (!_budget.TrySpend(1))
+        {
+            return;
+        }
+
+        if (at == PathNode.None)
+        {
+            Keep(value, depth);
+            return;
+        }
+
+        // No step selects anything in a scalar, not even a filter.
+        if (!value.IsContainer)
+        {
+            return;
+        }
+
+        ref readonly PathNode step = ref _path.Nodes[at];
+        switch (step.Kind)
+        {
+            case PathNodeKind.Member or PathNodeKind.Element:
+                WalkChild(step, step.Next, value, depth);
+                break;
+            case PathNodeKind.Union:
+                for (int choice = step.First; choice != PathNode.None && !_budget.HasFailed; choice = _path.Nodes[choice].Next)
+                {
+                    WalkChild(_path.Nodes[choice], step.Next, value, depth);
+                }
+
+                break;
+            case PathNodeKind.Slice:
+                WalkSlice(step, value, depth);
+                break;
+            case PathNodeKind.Descent:
+                Walk(step.Next, value, depth);
+                WalkChildren(PathNode.None, at, value, depth);
+                break;
+            default:
+                WalkChildren(step.Kind == PathNodeKind.Filter ? step.First : PathNode.None, step.Next, value, depth);
+                break;
+        }
+    }
+
+    private void WalkChild(in PathNode step, int next, JsonValue value, int depth)
+    {
+        if (_budget.TrySpendOnSearch(value.Count) && _budget.TrySpend(step.Second / FilterComparison.BytesPerStep)
+            && TryStep(_path, step, value, out int position, out JsonValue child))
+        {
+            Walk(next, child, Enter(depth, position));
+        }
+    }
+
+    private void WalkSlice(in PathNode step, JsonValue value, int depth)
+    {
+        int count = value.Kind == JsonKind.Array ? value.Count : 0;
+        int end = _budget.TrySpendOnSearch(count) ? Place(step.Second, count) : 0;
+        JsonChildren elements = value.GetEnumerator();
+        int passed = 0;
+        for (long position = Place(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
+        {
+            // An array that may be packed is passed once, instead of being searched for each element.
+            for (; count <= JsonTag.PackedMax && passed <= position; passed++)
+            {
+                elements.MoveNext();
+            }
+
+            Walk(step.Next, passed > 0 ? elements.Current.Value : value.ElementAt((int)position), Enter(depth, (int)position));
+        }
+    }
+
+    private void WalkChildren(int condition, int next, JsonValue value, int depth)
+    {
+        foreach (JsonChild child in value)
+        {
+            if (_budget.HasFailed)
+            {
+                return;
+            }
+
+            if (condition == PathNode.None || Holds(condition, child.Value))
+            {
+                Walk(next, child.Value, Enter(depth, child.Position));
+            }
+        }
+    }
+
+    private int Enter(int depth, int position)
+    {
+        if (depth == InTerm)
+        {
+            return InTerm;
+        }
+
+        _location[depth] = position;
+        return depth + 1;
+    }
+
+    private void Keep(JsonValue value, int depth)
+    {
+        int locationLength = _keepsLocations && depth != InTerm ? depth : 0;
+        if (!_budget.HasRoomFor(Matches.Cells + ((_terms.Count + 1L) * JsonPathLimits.MatchCells) + locationLength))
+        {
+            return;
+        }
+
+        if (depth == InTerm)
+        {
+            _terms.Add(value);
+        }
+        else
+        {
+            Matches.Add(value, _location.AsSpan(0, locationLength));
+        }
+    }
+
+    private bool Holds(int at, JsonValue current)
+    {
+        ref readonly PathNode condition = ref _path.Nodes[at];
+        if (condition.Kind is PathNodeKind.Or or PathNodeKind.And)
+        {
+            bool decisive = condition.Kind == PathNodeKind.Or;
+            for (int operand = condition.First; operand != PathNode.None && !_budget.HasFailed; operand = _path.Nodes[operand].Next)
+            {
+                if (Holds(operand, current) == decisive)
+                {
+                    return decisive;
+                }
+            }
+
+            return !decisive;
+        }
+
+        int start = _terms.Count;
+        int leftCount = Evaluate(condition.First, current);
+        bool holds = condition.Kind == PathNodeKind.Exists ? leftCount > 0 : Compares(condition, start, leftCount, current);
+        _terms.RemoveRange(start, _terms.Count - start);
+        return holds;
+    }
+
+    /// <summary>A term may have several values. A comparison holds if it does for any pair of them, and <c>!=</c> is the negation of <c>==</c>.</summary>
+    private bool Compares(in PathNode condition, int leftStart, int leftCount, JsonValue current)
+    {
+        bool isNegated = condition.Kind == PathNodeKind.NotEqual;
+        int rightStart = _terms.Count;
+        int rightCount = leftCount == 0 ? 0 : Evaluate(condition.Second, current);
+        for (int left = 0; left < leftCount; left++)
+        {
+            for (int right = 0; right < rightCount; right++)
+            {
+                PathNodeKind kind = isNegated ? PathNodeKind.Equal : condition.Kind;
+                if (_comparison.Holds(kind, OperandOf(condition.First, leftStart + left), OperandOf(condition.Second, rightStart + right)) || _budget.HasFailed)
+                {
+                    return !isNegated;
+                }
+            }
+        }
+
+        return isNegated;
+    }
+
+    /// <summary>Counts the values of a term, and pushes those that lie in the document.</summary>
+    private int Evaluate(int at, JsonValue current)
+    {
+        ref readonly PathNode term = ref _path.Nodes[at];
+        if (term.Kind is not (PathNodeKind.FromCurrent or PathNodeKind.FromRoot))
+        {
+            return _budget.TrySpend(1) ? 1 : 0;
+        }
+
+        int start = _terms.Count;
+        Walk(term.First, term.Kind == PathNodeKind.FromRoot ? _document : current, InTerm);
+        return _terms.Count - start;
+    }
+
+    private FilterOperand OperandOf(int at, int index) =>
+        _path.Nodes[at].Kind is PathNodeKind.FromCurrent or PathNodeKind.FromRoot ? new FilterOperand(_terms[index]) : new FilterOperand(_path, _path.Nodes[at]);
+}

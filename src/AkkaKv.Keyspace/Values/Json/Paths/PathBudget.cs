@@ -1,0 +1,86 @@
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>Why the evaluation of a path was given up.</summary>
+public enum JsonPathFailure
+{
+    /// <summary>It was not.</summary>
+    None,
+
+    /// <summary>It took more steps than the document's size allows.</summary>
+    TooManySteps,
+
+    /// <summary>It had more matches than the document's size allows.</summary>
+    TooManyMatches,
+
+    /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternSizeMax"/>.</summary>
+    PatternTooLarge,
+}
+
+/// <summary>What is left of the work that paths may do in one document. The document is measured only when the part that every document has is used up.</summary>
+internal sealed class PathBudget
+{
+    private JsonValue _document;
+    private long _textSize;
+    private long _stepsLeft;
+    private bool _isMeasured;
+
+    public bool IsLimited { get; private set; }
+
+    public JsonPathFailure Failure { get; private set; }
+
+    public bool HasFailed => Failure != JsonPathFailure.None;
+
+    public void Begin(JsonValue document, bool isLimited)
+    {
+        (_document, IsLimited, _isMeasured, _textSize, Failure) = (document, isLimited, false, 0, JsonPathFailure.None);
+        _stepsLeft = isLimited ? JsonPathLimits.StepsBase : long.MaxValue;
+    }
+
+    /// <summary>Turns to another document with the steps that are left.</summary>
+    public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
+
+    /// <summary>
+    /// Takes the steps for finding a child among <paramref name="count"/>. So few children may be packed and must then be scanned. They are charged as if they
+    /// were, because the same document may be packed on one server and not on another.
+    /// </summary>
+    public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonTag.PackedMax ? count / 4 : 0));
+
+    /// <summary>Takes <paramref name="steps"/>. False: there are not as many, or the evaluation has failed before.</summary>
+    public bool TrySpend(long steps) => (_stepsLeft -= steps) >= 0 || TryExtend();
+
+    /// <summary>Whether the matches of a path may take <paramref name="cells"/>.</summary>
+    public bool HasRoomFor(long cells)
+    {
+        if (cells <= JsonPathLimits.CellsBase)
+        {
+            return true;
+        }
+
+        Measure();
+        bool fits = cells <= JsonPathLimits.CellsMax && (!IsLimited || cells <= JsonPathLimits.CellsBase + (_textSize * JsonPathLimits.CellsPerByte));
+        return fits || Fail(JsonPathFailure.TooManyMatches);
+    }
+
+    /// <summary>Ends the evaluation; always false.</summary>
+    public bool Fail(JsonPathFailure failure)
+    {
+        Failure = HasFailed ? Failure : failure;
+        (_stepsLeft, _isMeasured) = (-1, true);
+        return false;
+    }
+
+    private bool TryExtend()
+    {
+        Measure();
+        return _stepsLeft >= 0 || Fail(JsonPathFailure.TooManySteps);
+    }
+
+    private void Measure()
+    {
+        if (IsLimited && !_isMeasured)
+        {
+            (_textSize, _isMeasured) = (_document.TextSize, true);
+            _stepsLeft += _textSize * JsonPathLimits.StepsPerByte;
+        }
+    }
+}

@@ -1,0 +1,293 @@
+using System.Runtime.CompilerServices;
+using System.Text.Unicode;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths;
+
+/// <summary>
+/// Reads the steps of a path into its nodes; <see cref="FilterParser"/> reads the conditions. Blanks may stand between tokens. Quoted names lose their
+/// escapes where they lie in the text.
+/// </summary>
+internal ref struct PathParser(JsonPath path, Span<byte> text)
+{
+    private const string ExpectedStep = "expected one of the following: <string>, '*'";
+    private const string ExpectedSelector = "expected one of the following: '<string>[,<string>,...]', '<number>', ['start:end:steps'], '*'";
+
+    private readonly Span<byte> _text = text;
+
+    public readonly JsonPath Path = path;
+
+    /// <summary>The next byte to read; the first is the dollar sign.</summary>
+    public int Position = 1;
+
+    /// <summary>How many parentheses are open.</summary>
+    public int Parentheses;
+
+    private int _filters;
+
+    /// <summary>Whether all steps so far are single names and indexes.</summary>
+    public bool IsDefinite { get; private set; } = true;
+
+    public readonly ReadOnlySpan<byte> Text => _text;
+
+    /// <summary>The byte at the position; 0 at the end, which is no token either.</summary>
+    public readonly byte Current => (uint)Position < (uint)_text.Length ? _text[Position] : (byte)0;
+
+    public bool TryReadPath(out int first) => TryReadSteps(out first) && (Position == _text.Length || Fail("expected one of the following: '.', '..', '['"));
+
+    /// <summary>Reads the steps behind <c>$</c> or <c>@</c> up to the first thing that is none. The first may lack its dot.</summary>
+    public bool TryReadSteps(out int first)
+    {
+        first = PathNode.None;
+        int last = PathNode.None;
+        while (true)
+        {
+            byte token = Peek();
+            if (token == '.')
+            {
+                Position++;
+                if (Current == '.')
+                {
+                    Position++;
+                    Append(ref first, ref last, AddIndefinite(PathNodeKind.Descent));
+                }
+            }
+            else if (token != '[' && (first != PathNode.None || !(token == '*' || IsNameByte(token))))
+            {
+                return true;
+            }
+
+            if (!TryReadStep(out int step))
+            {
+                return false;
+            }
+
+            Append(ref first, ref last, step);
+        }
+    }
+
+    /// <summary>Puts <paramref name="node"/> at the end of a list.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly void Append(ref int first, ref int last, int node)
+    {
+        if (last == PathNode.None)
+        {
+            first = node;
+        }
+        else
+        {
+            Path.Nodes[last].Next = node;
+        }
+
+        last = node;
+    }
+
+    /// <summary>Skips blanks and returns the byte behind them.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public byte Peek()
+    {
+        while (Current == ' ')
+        {
+            Position++;
+        }
+
+        return Current;
+    }
+
+    /// <summary>Passes <paramref name="token"/> if it comes next.</summary>
+    public bool Accept(ReadOnlySpan<byte> token)
+    {
+        bool isNext = Peek() == token[0] && Text[Position..].StartsWith(token);
+        Position += isNext ? token.Length : 0;
+        return isNext;
+    }
+
+    /// <summary>Passes <paramref name="token"/> if it comes next.</summary>
+    public bool Accept(char token)
+    {
+        bool isNext = Peek() == token;
+        Position += isNext ? 1 : 0;
+        return isNext;
+    }
+
+    public readonly bool Fail(string reason) => Path.Fail(Position, reason);
+
+    /// <summary>Reads the string at whose quote the parser stands. As in RedisJSON, only that quote and the backslash have escapes.</summary>
+    public bool TryReadString(PathNodeKind kind, out int node)
+    {
+        node = PathNode.None;
+        byte quote = _text[Position++];
+        int start = Position;
+        int end = start;
+        for (; Position < _text.Length; Position++)
+        {
+            if (Current == quote)
+            {
+                Position++;
+                node = Path.Add(kind, start, end - start);
+
+                // A name may become part of a document.
+                return Utf8.IsValid(_text[start..end]) || Path.Fail(start, "expected a string in UTF-8");
+            }
+
+            if (Current == '\\')
+            {
+                Position++;
+                if (Current != quote && Current != '\\')
+                {
+                    return Fail("expected a quote or a backslash behind the backslash");
+                }
+            }
+
+            _text[end++] = Current;
+        }
+
+        return Fail("expected the closing quote");
+    }
+
+    /// <summary>Reads an integer without leading zeros, if one comes next. One beyond 32 bits lies outside of every array, as the nearest within does.</summary>
+    public bool AcceptInteger(out int value)
+    {
+        int start = Position;
+        bool isNegative = Peek() == '-';
+        Position += isNegative ? 1 : 0;
+        if (!char.IsAsciiDigit((char)Current))
+        {
+            (Position, value) = (start, 0);
+            return false;
+        }
+
+        long magnitude = _text[Position++] - '0';
+        while (magnitude != 0 && char.IsAsciiDigit((char)Current))
+        {
+            magnitude = Math.Min((magnitude * 10) + (_text[Position++] - '0'), int.MaxValue);
+        }
+
+        value = (int)(isNegative ? -magnitude : magnitude);
+        return true;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsNameByte(byte value) =>
+        char.IsAsciiLetter((char)value) || (char)value is (>= '/' and <= ':') or '_' or '-' or '#' or '$' or '%' or '+' or '^' or '`' or '~';
+
+    private bool TryReadStep(out int step)
+    {
+        byte token = Peek();
+        if (IsNameByte(token))
+        {
+            ReadOnlySpan<byte> text = _text;
+            int end = Position + 1;
+            while ((uint)end < (uint)text.Length && IsNameByte(text[end]))
+            {
+                end++;
+            }
+
+            step = Path.Add(PathNodeKind.Member, Position, end - Position);
+            Position = end;
+            return true;
+        }
+
+        if (Accept('['))
+        {
+            return TryReadSelector(out step) && (Accept(']') || Fail("expected one of the following: ']'"));
+        }
+
+        step = AddIndefinite(PathNodeKind.Wildcard);
+        return Accept('*') || Fail(ExpectedStep);
+    }
+
+    private bool TryReadSelector(out int step)
+    {
+        step = PathNode.None;
+        if (Accept('*'))
+        {
+            step = AddIndefinite(PathNodeKind.Wildcard);
+            return true;
+        }
+
+        if (Current == '?')
+        {
+            return TryReadFilter(out step);
+        }
+
+        if (Current is (byte)'\'' or (byte)'"')
+        {
+            return TryReadString(PathNodeKind.Member, out step) && TryReadUnion(ref step);
+        }
+
+        bool hasStart = AcceptInteger(out int start);
+        if (Accept(':'))
+        {
+            return TryReadSlice(start, out step);
+        }
+
+        step = Path.Add(PathNodeKind.Element, start);
+        return hasStart ? TryReadUnion(ref step) : Fail(ExpectedSelector);
+    }
+
+    /// <summary>Reads what follows a first name or index. RedisJSON has no unions of both, or of slices.</summary>
+    private bool TryReadUnion(ref int step)
+    {
+        int first = step;
+        int last = step;
+        while (Accept(','))
+        {
+            int next;
+            if (Path.Nodes[first].Kind == PathNodeKind.Element)
+            {
+                if (!AcceptInteger(out int index))
+                {
+                    return Fail("expected one of the following: '<number>'");
+                }
+
+                next = Path.Add(PathNodeKind.Element, index);
+            }
+            else if (Peek() is not ((byte)'\'' or (byte)'"'))
+            {
+                return Fail("expected one of the following: <string>");
+            }
+            else if (!TryReadString(PathNodeKind.Member, out next))
+            {
+                return false;
+            }
+
+            Append(ref first, ref last, next);
+        }
+
+        step = last == first ? first : AddIndefinite(PathNodeKind.Union, first);
+        return true;
+    }
+
+    private bool TryReadSlice(int start, out int step)
+    {
+        int end = AcceptInteger(out int given) ? given : int.MaxValue;
+        int stride = Accept(':') && Peek() is >= (byte)'1' and <= (byte)'9' && AcceptInteger(out given) ? given : 1;
+        step = AddIndefinite(PathNodeKind.Slice, start, end, stride);
+        return Peek() == ']' || Fail("expected a positive step or ']'");
+    }
+
+    private bool TryReadFilter(out int step)
+    {
+        step = PathNode.None;
+        if (++_filters > JsonPathLimits.FilterNestingMax)
+        {
+            return Fail("filters are nested too deeply");
+        }
+
+        Position++;
+        if (!FilterParser.TryReadCondition(ref this, out int condition))
+        {
+            return false;
+        }
+
+        _filters--;
+        step = AddIndefinite(PathNodeKind.Filter, condition);
+        return true;
+    }
+
+    private int AddIndefinite(PathNodeKind kind, int first = 0, int second = 0, long number = 0)
+    {
+        IsDefinite = false;
+        return Path.Add(kind, first, second, number);
+    }
+}
