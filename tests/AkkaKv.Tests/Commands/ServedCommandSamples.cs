@@ -29,6 +29,9 @@ internal enum ReplyShape
     /// <summary>A bulk string in RESP2, a double in RESP3.</summary>
     Double,
 
+    /// <summary>A bulk string in RESP2, an array in RESP3.</summary>
+    TextOrArray,
+
     /// <summary>Null.</summary>
     Null,
 

@@ -1,0 +1,103 @@
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>JSON.ARRPOP key [FORMAT format] [path [index]]: the removed elements. An index outside of an array means its nearest end.</summary>
+internal static class ArrayPopCommand
+{
+    /// <summary>The result of an empty array. That of any other has the start of the element's text in its upper half, and the length in its lower.</summary>
+    private const long NoElement = 0;
+
+    public static void Run(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        bool hasFormat = context.Args.Count > 3 && context.IsWord(2, "FORMAT"u8);
+        int path = hasFormat ? 4 : 2;
+        ReplyFormat format = ReplyFormat.Text;
+        if ((hasFormat && !TryReadFormat(request, out format)) || !ArrayCommands.TryOpen(request, request.PathAt(path), out JsonEditor editor, out _))
+        {
+            return;
+        }
+
+        // RedisJSON takes what is no integer for the last element.
+        long index = path + 1 < context.Args.Count && DecimalNumber.TryParse(context.Args[path + 1], out long given) ? given : -1;
+
+        // The elements are removed in another order than they are answered in, so their texts are kept. Together they are no longer than the document.
+        Span<long> results = request.NewResults();
+        foreach (int match in request.Matches.InEditOrder())
+        {
+            ReadOnlySpan<int> location = request.Matches.LocationOf(match);
+            if (editor.At(location) is { Kind: JsonKind.Array, Count: int count } array)
+            {
+                results[match] = count == 0 ? NoElement : Pop(request, editor, location, array, ArrayCommands.Clamp(index, count));
+            }
+        }
+
+        if (!request.Writer.Written.IsEmpty)
+        {
+            request.Changed("json.arrpop"u8);
+            if (hasFormat)
+            {
+                PropagateWithoutFormat(context, request.PathAt(path), index);
+            }
+        }
+
+        if (request.Path.IsLegacy)
+        {
+            Reply(request, results[results.LastIndexOfAnyExcept(JsonRequest.NoResult)], format);
+            return;
+        }
+
+        context.Reply.Array(results.Length);
+        foreach (long result in results)
+        {
+            Reply(request, result, format);
+        }
+    }
+
+    private static bool TryReadFormat(in JsonRequest request, out ReplyFormat format) =>
+        JsonReplies.TryReadFormat(request, request.Context.Args[3], "STRINGS"u8, out format)
+        && (request.Reply.RespVersion == 3 || request.Context.IsReplicated || request.Fail(JsonErrors.FormatNeedsResp3))
+        && (format == ReplyFormat.Text || !JsonPath.IsLegacyText(request.PathAt(4)) || request.Fail(JsonErrors.FormatNeedsJsonPath));
+
+    /// <summary>A replication stream is RESP2, in which Redis refuses FORMAT.</summary>
+    private static void PropagateWithoutFormat(CommandContext context, ReadOnlySpan<byte> path, long index)
+    {
+        context.PropagateInstead(4);
+        context.PropagateArgument("JSON.ARRPOP"u8);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument(path);
+        context.PropagateArgument(index);
+    }
+
+    private static long Pop(in JsonRequest request, JsonEditor editor, ReadOnlySpan<int> location, JsonValue array, int index)
+    {
+        JsonWriter writer = request.Writer;
+        long start = writer.Written.Length;
+        writer.Write(array.ElementAt(index));
+        editor.RemoveRange(location, index, 1);
+        request.Edited();
+        return (start << 32) | (writer.Written.Length - start);
+    }
+
+    private static void Reply(in JsonRequest request, long result, ReplyFormat format)
+    {
+        if (result is JsonRequest.NoResult or NoElement)
+        {
+            request.Reply.NullBulk();
+            return;
+        }
+
+        ReadOnlySpan<byte> text = request.Writer.Written.Slice((int)(result >> 32), (int)result);
+        if (format != ReplyFormat.Text && request.Parser.TryParse(text, out JsonValue value, out _) && !JsonReplies.IsText(format, value))
+        {
+            JsonReplies.Expanded(request.Reply, value);
+        }
+        else
+        {
+            request.Reply.Bulk(text);
+        }
+    }
+}

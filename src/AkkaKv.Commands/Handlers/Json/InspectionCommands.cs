@@ -1,0 +1,249 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>
+/// The commands that tell one fact about each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the fact of its first
+/// match, and each command has its own answers where there is none.
+/// </summary>
+internal static class InspectionCommands
+{
+    /// <summary>So many bytes of a value that is visited count as one step.</summary>
+    private const int BytesPerStep = 8;
+
+    /// <summary>JSON.TYPE key [path]. RESP3 puts the reply into one more array.</summary>
+    public static void Type(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        if (!request.TryRead(1, out Entry entry) || (entry.Exists && !request.TrySelect(entry, request.PathAt(2))))
+        {
+            return;
+        }
+
+        if (context.Reply.RespVersion == 3)
+        {
+            context.Reply.Array(1);
+        }
+
+        if (!entry.Exists || (request.Path.IsLegacy && request.Matches.Count == 0))
+        {
+            context.Reply.NullBulk();
+            return;
+        }
+
+        for (int i = 0, count = BeginReply(request); i < count; i++)
+        {
+            context.Reply.Bulk(request.Matches[i].Kind switch
+            {
+                JsonKind.Null => "null"u8,
+                JsonKind.Boolean => "boolean"u8,
+                JsonKind.Integer or JsonKind.Unsigned => "integer"u8,
+                JsonKind.Float => "number"u8,
+                JsonKind.String => "string"u8,
+                JsonKind.Array => "array"u8,
+                _ => "object"u8,
+            });
+        }
+    }
+
+    /// <summary>JSON.STRLEN key [path], in bytes.</summary>
+    public static void StringLength(CommandContext context) =>
+        Length(context, JsonKind.String, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedString));
+
+    /// <summary>JSON.ARRLEN key [path].</summary>
+    public static void ArrayLength(CommandContext context) =>
+        Length(context, JsonKind.Array, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.NoArray));
+
+    /// <summary>JSON.OBJLEN key [path].</summary>
+    public static void ObjectLength(CommandContext context) =>
+        Length(context, JsonKind.Object, new Refusals(NoKey: JsonErrors.NoObject, NoMatch: null, OtherKind: JsonErrors.ExpectedObject));
+
+    /// <summary>JSON.OBJKEYS key [path].</summary>
+    public static void ObjectKeys(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        if (!request.TryRead(1, out Entry entry)
+            || !TrySelect(request, entry, JsonKind.Object, new Refusals(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
+        {
+            return;
+        }
+
+        var limit = new ReplyLimit(request);
+        limit.Add(entry);
+        for (int i = 0, count = BeginReply(request); i < count && limit.MayGoOn(); i++)
+        {
+            if (IsOrNull(request, request.Matches[i], JsonKind.Object))
+            {
+                context.Reply.Array(request.Matches[i].Count);
+                foreach (JsonChild member in request.Matches[i])
+                {
+                    context.Reply.Bulk(member.Name);
+                }
+            }
+        }
+    }
+
+    /// <summary>JSON.ARRINDEX key path value [start [stop]]: the first index, or -1. The stop is excluded, and 0 means the end.</summary>
+    public static void ArrayIndex(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        (long start, long stop) = (0, 0);
+        if (context.Args.Count > 6)
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
+        if ((context.Args.Count > 4 && !request.TryReadInteger(4, out start)) || (context.Args.Count > 5 && !request.TryReadInteger(5, out stop))
+            || !request.TryRead(1, out Entry entry) || !request.TryParseValue(3, out JsonValue wanted) || !(entry.Exists || request.Fail(JsonErrors.NoSuchPath))
+            || !TrySelect(request, entry, JsonKind.Array, new Refusals(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
+            || !TrySpendOnVisits(request))
+        {
+            return;
+        }
+
+        for (int i = 0, count = BeginReply(request); i < count; i++)
+        {
+            if (IsOrNull(request, request.Matches[i], JsonKind.Array))
+            {
+                context.Reply.Integer(IndexOf(request.Matches[i], wanted, start, stop));
+            }
+        }
+    }
+
+    /// <summary>JSON.DEBUG MEMORY key [path].</summary>
+    public static void Memory(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        if (!request.TryRead(2, out Entry entry))
+        {
+            return;
+        }
+
+        if (!entry.Exists)
+        {
+            context.Reply.Literal(JsonPath.IsLegacyText(request.PathAt(3)) ? ":0\r\n"u8 : "*0\r\n"u8);
+        }
+        else if (request.TrySelect(entry, request.PathAt(3)) && TrySpendOnVisits(request)
+            && (!request.Path.IsLegacy || request.Matches.Count > 0 || request.Fail(JsonErrors.NoSuchPath)))
+        {
+            for (int i = 0, count = BeginReply(request); i < count; i++)
+            {
+                context.Reply.Integer(request.Matches[i].MemoryUsage);
+            }
+        }
+    }
+
+    /// <summary>JSON.DEBUG HELP.</summary>
+    public static void Help(CommandContext context)
+    {
+        context.Reply.Array(2);
+        context.Reply.Bulk("MEMORY <key> [path] - reports memory usage"u8);
+        context.Reply.Bulk("HELP                - this message"u8);
+    }
+
+    private static void Length(CommandContext context, JsonKind kind, Refusals refusals)
+    {
+        using var request = new JsonRequest(context);
+        if (!request.TryRead(1, out Entry entry) || !TrySelect(request, entry, kind, refusals))
+        {
+            return;
+        }
+
+        for (int i = 0, count = BeginReply(request); i < count; i++)
+        {
+            JsonValue value = request.Matches[i];
+            if (IsOrNull(request, value, kind))
+            {
+                context.Reply.Integer(kind == JsonKind.String ? value.Text.Length : value.Count);
+            }
+        }
+    }
+
+    /// <summary>Evaluates the path at the second argument. False: the reply is written.</summary>
+    private static bool TrySelect(in JsonRequest request, Entry entry, JsonKind kind, Refusals refusals)
+    {
+        ReadOnlySpan<byte> path = request.PathAt(2);
+        if (!entry.Exists)
+        {
+            return Refuse(request, JsonPath.IsLegacyText(path) ? null : refusals.NoKey);
+        }
+
+        return request.TrySelect(entry, path) && (!request.Path.IsLegacy
+            || (request.Matches.Count == 0 ? Refuse(request, refusals.NoMatch) : request.Matches[0].Kind == kind || request.Fail(refusals.OtherKind)));
+    }
+
+    private static bool Refuse(in JsonRequest request, string? error)
+    {
+        if (error is null)
+        {
+            request.Reply.NullBulk();
+        }
+
+        return error is not null && request.Fail(error);
+    }
+
+    /// <summary>Returns how many matches the reply tells of.</summary>
+    private static int BeginReply(in JsonRequest request)
+    {
+        if (request.Path.IsLegacy)
+        {
+            return 1;
+        }
+
+        request.Reply.Array(request.Matches.Count);
+        return request.Matches.Count;
+    }
+
+    private static bool IsOrNull(in JsonRequest request, JsonValue value, JsonKind kind)
+    {
+        if (value.Kind != kind)
+        {
+            request.Reply.NullBulk();
+        }
+
+        return value.Kind == kind;
+    }
+
+    /// <summary>For a command that visits all of each match, since a path may select a large value many times.</summary>
+    private static bool TrySpendOnVisits(in JsonRequest request)
+    {
+        for (int i = 1; i < request.Matches.Count && !request.Path.IsLegacy; i++)
+        {
+            if (!request.TrySpend(request.Matches[i].TextSize / BytesPerStep))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static int IndexOf(JsonValue array, JsonValue wanted, long start, long stop)
+    {
+        int count = array.Count;
+        long first = ArrayCommands.Clamp(start, count);
+        long end = stop == 0 ? count : stop < 0 ? count + stop : stop;
+        foreach (JsonChild element in array)
+        {
+            if (element.Position >= end)
+            {
+                break;
+            }
+
+            if (element.Position >= first && element.Value.DeepEquals(wanted))
+            {
+                return element.Position;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <param name="NoKey">The error for a JSONPath on a missing key; a legacy path gets null.</param>
+    /// <param name="NoMatch">The error for a legacy path that selects nothing; without one the reply is null.</param>
+    /// <param name="OtherKind">The error for a legacy path whose first match has another type.</param>
+    private readonly record struct Refusals(string NoKey, string? NoMatch, string OtherKind);
+}

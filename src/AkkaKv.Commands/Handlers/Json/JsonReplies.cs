@@ -1,0 +1,99 @@
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>The option FORMAT.</summary>
+internal enum ReplyFormat
+{
+    /// <summary>JSON text.</summary>
+    Text,
+
+    /// <summary>Nulls, booleans and numbers as the types of RESP3, anything else as JSON text.</summary>
+    ExpandScalars,
+
+    /// <summary>Everything as the types of RESP3.</summary>
+    Expand,
+}
+
+/// <summary>Writes JSON values as the types of the protocol.</summary>
+internal static class JsonReplies
+{
+    /// <summary>Reads the argument of FORMAT, whose case counts. <paramref name="text"/> is the command's word for JSON text.</summary>
+    public static bool TryReadFormat(in JsonRequest request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out ReplyFormat format)
+    {
+        format = word.SequenceEqual("EXPAND"u8) ? ReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8) ? ReplyFormat.ExpandScalars : ReplyFormat.Text;
+        return format != ReplyFormat.Text || word.SequenceEqual(text) || request.Fail(JsonErrors.WrongReplyFormat);
+    }
+
+    /// <summary>Whether a format writes a value as JSON text.</summary>
+    public static bool IsText(ReplyFormat format, JsonValue value) =>
+        format == ReplyFormat.Text || (format == ReplyFormat.ExpandScalars && (value.IsContainer || value.Kind == JsonKind.String));
+
+    /// <summary>The form of FORMAT EXPAND.</summary>
+    public static void Expanded(ReplyWriter reply, JsonValue value)
+    {
+        switch (value.Kind)
+        {
+            case JsonKind.Null:
+                reply.NullBulk();
+                return;
+            case JsonKind.Boolean:
+                reply.Boolean(value.Boolean);
+                return;
+            case JsonKind.Integer:
+                reply.Integer(value.Integer);
+                return;
+            case JsonKind.Unsigned or JsonKind.Float:
+                reply.Double(value.Float);
+                return;
+            case JsonKind.String:
+                reply.Bulk(value.Text);
+                return;
+            case JsonKind.Array:
+                reply.Array(value.Count);
+                break;
+            default:
+                reply.Map(value.Count);
+                break;
+        }
+
+        foreach (JsonChild child in value)
+        {
+            NameOf(reply, value, child);
+            Expanded(reply, child.Value);
+        }
+    }
+
+    /// <summary>The form of JSON.RESP: containers are arrays that begin with their bracket, and booleans are words.</summary>
+    public static void Bracketed(ReplyWriter reply, JsonValue value)
+    {
+        if (value.Kind == JsonKind.Boolean)
+        {
+            reply.SimpleString(value.Boolean ? "true"u8 : "false"u8);
+        }
+        else if (!value.IsContainer)
+        {
+            Expanded(reply, value);
+        }
+        else
+        {
+            bool isArray = value.Kind == JsonKind.Array;
+            reply.Array(1 + (value.Count * (isArray ? 1L : 2L)));
+            reply.SimpleString(isArray ? "["u8 : "{"u8);
+            foreach (JsonChild child in value)
+            {
+                NameOf(reply, value, child);
+                Bracketed(reply, child.Value);
+            }
+        }
+    }
+
+    private static void NameOf(ReplyWriter reply, JsonValue parent, JsonChild child)
+    {
+        if (parent.Kind == JsonKind.Object)
+        {
+            reply.Bulk(child.Name);
+        }
+    }
+}

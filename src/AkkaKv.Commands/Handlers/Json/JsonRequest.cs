@@ -1,0 +1,162 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>The steps that the JSON commands share. A step that returns false has written the error. Disposing it resets the thread's workspace.</summary>
+internal readonly ref struct JsonRequest(CommandContext context)
+{
+    /// <summary>The result of a match that is not of the command's type.</summary>
+    public const long NoResult = -1;
+
+    public CommandContext Context { get; } = context;
+
+    public JsonWorkspace Workspace { get; } = JsonWorkspace.OfThread;
+
+    public ReplyWriter Reply => Context.Reply;
+
+    public JsonPath Path => Workspace.Path;
+
+    public JsonMatches Matches => Workspace.Evaluator.Matches;
+
+    public JsonParser Parser => Workspace.Parser;
+
+    public JsonWriter Writer => Workspace.Writer;
+
+    public void Dispose()
+    {
+        // Memory has run out between two edits. The engine must learn that this server and its replicas differ now.
+        if (Workspace.HasEdited)
+        {
+            Context.SignalChanged();
+        }
+
+        Workspace.Reset();
+    }
+
+    /// <summary>To be called after an edit that may be followed by one that needs memory.</summary>
+    public void Edited() => Workspace.HasEdited = true;
+
+    /// <summary>Writes an error; always false.</summary>
+    public bool Fail(string error)
+    {
+        Reply.Error(error);
+        return false;
+    }
+
+    /// <summary>The path at an argument, or the legacy root if the request ends before.</summary>
+    public ReadOnlySpan<byte> PathAt(int index) => index < Context.Args.Count ? Context.Args[index] : "."u8;
+
+    /// <summary>Looks up the key at an argument for reading. It may be missing.</summary>
+    public bool TryRead(int index, out Entry entry) => IsDocumentOrMissing(entry = Context.LookupRead(Context.Args[index]));
+
+    /// <summary>Looks up the key at an argument for writing. It may be missing.</summary>
+    public bool TryWrite(int index, out Entry entry) => IsDocumentOrMissing(entry = Context.LookupWrite(Context.Args[index]));
+
+    public bool TryParsePath(ReadOnlySpan<byte> text) => Path.TryParse(text) || Fail(Path.DescribeError(text));
+
+    public bool TryParseValue(int index, out JsonValue value, FloatPrecision precision = FloatPrecision.AsWritten) =>
+        Parser.TryParse(Context.Args[index], out value, out string? error, precision) || Fail(error);
+
+    public bool TryReadInteger(int index, out long value) => DecimalNumber.TryParse(Context.Args[index], out value) || Fail(JsonErrors.NotAnInteger);
+
+    /// <summary>Makes the document of an entry the one that paths are evaluated in.</summary>
+    public void TurnTo(Entry entry)
+    {
+        JsonValue document = Context.Database.ReadJson(entry);
+        if (Workspace.HasDocument)
+        {
+            Workspace.Evaluator.Continue(document);
+        }
+        else
+        {
+            Workspace.HasDocument = true;
+            Workspace.Evaluator.Begin(document, isLimited: !Context.IsReplicated);
+        }
+    }
+
+    /// <summary>Evaluates the path that was parsed last.</summary>
+    public bool TrySelect(bool withLocations) => Workspace.Evaluator.TrySelect(Path, withLocations) || FailOnBudget();
+
+    /// <summary>Parses a path and evaluates it in the document of an entry.</summary>
+    public bool TrySelect(Entry entry, ReadOnlySpan<byte> path, bool withLocations = false)
+    {
+        TurnTo(entry);
+        return TryParsePath(path) && TrySelect(withLocations);
+    }
+
+    /// <summary>Charges work for the matches to the budget of the path.</summary>
+    public bool TrySpend(long steps) => Workspace.Evaluator.TrySpend(steps) || FailOnBudget();
+
+    /// <summary>For a command that edits the matches of a path in the document at its first argument, which must exist.</summary>
+    public bool TryOpen(ReadOnlySpan<byte> path, out JsonEditor editor)
+    {
+        editor = default;
+        if (!TryWrite(1, out Entry entry) || !(entry.Exists || Fail(JsonErrors.NoSuchKey)) || !TrySelect(entry, path, withLocations: true))
+        {
+            return false;
+        }
+
+        editor = Context.Database.EditJson(entry);
+        return true;
+    }
+
+    /// <summary>Counts the matches of a kind. With a legacy path it is an error if there is none.</summary>
+    public bool TryCount(JsonKind kind, string error, out int count)
+    {
+        count = 0;
+        for (int i = 0; i < Matches.Count; i++)
+        {
+            count += Matches[i].Kind == kind ? 1 : 0;
+        }
+
+        return count > 0 || !Path.IsLegacy || Fail(error);
+    }
+
+    /// <summary>Whether values that are <paramref name="depth"/> deep may stand at a location of <paramref name="level"/> positions.</summary>
+    public bool HasDepthFor(int level, int depth) => level + depth <= JsonLimits.DepthMax || Fail(JsonErrors.TooDeep);
+
+    public bool HasRoomFor(JsonEditor editor, long textSize) => editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge);
+
+    /// <summary>Signals and announces that the document at an argument has changed.</summary>
+    public void Changed(ReadOnlySpan<byte> name, int index = 1)
+    {
+        ReadOnlySpan<byte> key = Context.Args[index];
+        Workspace.HasEdited = false;
+        Context.SignalModified(key);
+        Context.NotifyKeyspaceEvent(KeyspaceEvents.Module, name, key);
+    }
+
+    /// <summary>Room for one result for each match; at first all are <see cref="NoResult"/>.</summary>
+    public Span<long> NewResults() => Workspace.Numbers(Matches.Count, NoResult);
+
+    /// <summary>Answers with all results, or for a legacy path with the last that there is.</summary>
+    public void ReplyWith(ReadOnlySpan<long> results)
+    {
+        if (Path.IsLegacy)
+        {
+            Reply.Integer(results[results.LastIndexOfAnyExcept(NoResult)]);
+            return;
+        }
+
+        Reply.Array(results.Length);
+        foreach (long result in results)
+        {
+            if (result == NoResult)
+            {
+                Reply.NullBulk();
+            }
+            else
+            {
+                Reply.Integer(result);
+            }
+        }
+    }
+
+    private bool FailOnBudget() => Fail(JsonErrors.Of(Workspace.Evaluator.Failure));
+
+    private bool IsDocumentOrMissing(Entry entry) => !entry.Exists || entry.Type == DataType.Json || Fail(JsonErrors.WrongKeyType);
+}

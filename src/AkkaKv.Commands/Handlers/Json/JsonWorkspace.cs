@@ -1,0 +1,82 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>The buffers of the JSON commands. Each thread has its own, and between two commands they hold nothing that affects the second.</summary>
+internal sealed class JsonWorkspace
+{
+    private const int KeptLength = 4096;
+
+    private readonly List<JsonValue> _values = [];
+    private readonly List<long> _numbers = [];
+    private readonly List<int> _positions = [];
+    private readonly JsonNamedLocations _namedLocations = new();
+    private bool _hasUsedLists;
+
+    [field: ThreadStatic]
+    public static JsonWorkspace OfThread => field ??= new JsonWorkspace();
+
+    public JsonPath Path { get; } = new();
+
+    public JsonPathEvaluator Evaluator { get; } = new();
+
+    public JsonParser Parser { get; } = new();
+
+    public JsonWriter Writer { get; } = new();
+
+    /// <summary>Whether the running command has looked at a document.</summary>
+    public bool HasDocument { get; set; }
+
+    /// <summary>Whether the running command has made an edit that it has not signalled.</summary>
+    public bool HasEdited { get; set; }
+
+    public List<int> Positions => Used(_positions);
+
+    public JsonNamedLocations NamedLocations => Used(_namedLocations);
+
+    /// <summary>Room for values, all missing. A command has one such span at a time.</summary>
+    public Span<JsonValue> Values(int count) => Filled(_values, count, default);
+
+    /// <summary>Room for numbers. A command has one such span at a time.</summary>
+    public Span<long> Numbers(int count, long initial) => Filled(_numbers, count, initial);
+
+    /// <summary>Ends a command, and gives back what it has made large.</summary>
+    public void Reset()
+    {
+        (HasDocument, HasEdited) = (false, false);
+        Parser.Reset();
+        Writer.Reset();
+        Path.Trim();
+        Evaluator.Trim();
+        if (_hasUsedLists)
+        {
+            _hasUsedLists = false;
+            _namedLocations.Clear();
+            Empty(_values);
+            Empty(_numbers);
+            Empty(_positions);
+        }
+    }
+
+    private static void Empty<T>(List<T> list)
+    {
+        list.Clear();
+        list.Capacity = Math.Min(list.Capacity, KeptLength);
+    }
+
+    private T Used<T>(T buffer)
+    {
+        _hasUsedLists = true;
+        return buffer;
+    }
+
+    private Span<T> Filled<T>(List<T> list, int count, T initial)
+    {
+        CollectionsMarshal.SetCount(Used(list), count);
+        Span<T> items = CollectionsMarshal.AsSpan(list);
+        items.Fill(initial);
+        return items;
+    }
+}

@@ -1,0 +1,137 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>JSON.MSET key path value [key path value…]: all or nothing.</summary>
+/// <remarks>
+/// As in RedisJSON, every path is evaluated in the documents as they were before the command. So a place that an earlier triplet has removed is left out,
+/// and a member that it has added is not added again.
+/// </remarks>
+internal static class MultiSetCommand
+{
+    private const int Width = 3;
+
+    public static void Run(CommandContext context)
+    {
+        if (context.Args.Count % Width != 1)
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
+        using var request = new JsonRequest(context);
+        Span<JsonValue> values = request.Workspace.Values(context.Args.Count / Width);
+        Span<long> actions = request.Workspace.Numbers(values.Length, (long)SetAction.None);
+        if (!TryPlan(request, values, actions, out long growth) || (growth > 0 && !HasRoom(request, values, growth)))
+        {
+            return;
+        }
+
+        List<int> ends = request.Workspace.Positions;
+        for (int triplet = 0; triplet < values.Length; triplet++)
+        {
+            int key = KeyOf(triplet);
+            Entry entry = context.Database.Find(context.Args[key]);
+            request.Path.TryParse(context.Args[key + 1]);
+            if (request.Path.IsRoot)
+            {
+                SetPlan.SetRoot(context, key, entry, values[triplet]);
+            }
+            else if (!Apply(request, context.Database.EditJson(entry), (SetAction)actions[triplet], values[triplet], triplet == 0 ? 0 : ends[triplet - 1], ends[triplet]))
+            {
+                continue;
+            }
+
+            request.Changed("json.mset"u8, key);
+        }
+
+        context.Reply.Ok();
+    }
+
+    private static int KeyOf(int triplet) => 1 + (triplet * Width);
+
+    /// <summary>Checks each triplet and keeps its places. The workspace's positions say where those of each triplet end.</summary>
+    private static bool TryPlan(in JsonRequest request, Span<JsonValue> values, Span<long> actions, out long growth)
+    {
+        growth = 0;
+        for (int triplet = 0; triplet < values.Length; triplet++)
+        {
+            int key = KeyOf(triplet);
+            if (!request.TryWrite(key, out Entry entry) || !request.TryParsePath(request.Context.Args[key + 1])
+                || !(entry.Exists || request.Path.IsRoot || request.Fail(JsonErrors.NotAtRoot)) || !request.TryParseValue(key + 2, out values[triplet]))
+            {
+                return false;
+            }
+
+            SetAction action = SetAction.None;
+            if (!request.Path.IsRoot && !SetPlan.TryMake(request, entry, values[triplet], SetCondition.Always, out action))
+            {
+                return false;
+            }
+
+            foreach (int match in action == SetAction.None ? [] : request.Matches.OutermostInEditOrder())
+            {
+                if (!SetPlan.TryKeep(request, request.Context.Database.ReadJson(entry), match))
+                {
+                    return false;
+                }
+            }
+
+            actions[triplet] = (long)action;
+            growth = Math.Min(growth + SetPlan.GrowthOf(request, action, values[triplet]), JsonLimits.TextSizeMax + 1);
+            request.Workspace.Positions.Add(request.Workspace.NamedLocations.Count);
+        }
+
+        return true;
+    }
+
+    /// <summary>Several triplets may name one key, so each document, old or new, must have room for all that the command puts below any root.</summary>
+    private static bool HasRoom(in JsonRequest request, ReadOnlySpan<JsonValue> values, long growth)
+    {
+        Database database = request.Context.Database;
+        for (int triplet = 0; triplet < values.Length; triplet++)
+        {
+            bool fits = request.Path.TryParse(request.Context.Args[KeyOf(triplet) + 1]) && request.Path.IsRoot
+                ? values[triplet].TextSize + growth <= JsonLimits.TextSizeMax
+                : database.EditJson(database.Find(request.Context.Args[KeyOf(triplet)])).HasRoomFor(growth);
+            if (!fits)
+            {
+                return request.Fail(JsonErrors.TooLarge);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Puts a value at those of the kept places that are still there. False: at none.</summary>
+    private static bool Apply(in JsonRequest request, JsonEditor editor, SetAction action, JsonValue value, int first, int end)
+    {
+        JsonNamedLocations places = request.Workspace.NamedLocations;
+        Span<int> location = stackalloc int[JsonLimits.DepthMax];
+        bool hasChanged = false;
+        for (int place = first; place < end; place++)
+        {
+            if (!places.TryFind(place, editor.Root, location, out int depth))
+            {
+                continue;
+            }
+
+            if (action == SetAction.Change)
+            {
+                editor.Replace(location[..depth], value);
+                request.Edited();
+                hasChanged = true;
+            }
+            else if (editor.At(location[..depth]) is { Kind: JsonKind.Object } parent && request.Path.TryGetLastName(out ReadOnlySpan<byte> name)
+                && !parent.TryGetMember(name, out _, out _))
+            {
+                editor.AddMember(location[..depth], name, value);
+                hasChanged = true;
+            }
+        }
+
+        return hasChanged;
+    }
+}

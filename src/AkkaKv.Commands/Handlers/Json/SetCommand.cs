@@ -1,0 +1,131 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+
+namespace AkkaKv.Commands.Handlers.Json;
+
+/// <summary>JSON.SET key path value [NX | XX] [FPHA type].</summary>
+internal static class SetCommand
+{
+    public static void Run(CommandContext context)
+    {
+        using var request = new JsonRequest(context);
+        if (!TryReadOptions(request, isMerge: false, out SetCondition condition, out FloatPrecision precision) || !request.TryWrite(1, out Entry entry)
+            || !request.TryParseValue(3, out JsonValue value, precision) || !request.TryParsePath(context.Args[2]))
+        {
+            return;
+        }
+
+        SetAction action;
+        if (request.Path.IsRoot || !entry.Exists)
+        {
+            action = condition == (entry.Exists ? SetCondition.IfMissing : SetCondition.IfPresent) ? SetAction.None : SetAction.Change;
+            if (action == SetAction.Change && !request.Path.IsRoot)
+            {
+                request.Fail(JsonErrors.NotAtRoot);
+                return;
+            }
+
+            if (action == SetAction.Change)
+            {
+                SetPlan.SetRoot(context, 1, entry, value);
+            }
+        }
+        else if (!SetPlan.TryMake(request, entry, value, condition, out action) || !TryApply(request, context.Database.EditJson(entry), action, value))
+        {
+            return;
+        }
+
+        Finish(request, action, "json.set"u8);
+    }
+
+    /// <summary>Reads what follows the value. FORMAT is RedisJSON's name for the value's notation, of which only JSON is served.</summary>
+    public static bool TryReadOptions(in JsonRequest request, bool isMerge, out SetCondition condition, out FloatPrecision precision)
+    {
+        (condition, precision) = (SetCondition.Always, FloatPrecision.AsWritten);
+        CommandContext context = request.Context;
+        for (int i = 4; i < context.Args.Count; i++)
+        {
+            bool isFormat = context.IsWord(i, "FORMAT"u8);
+            if (!isMerge && condition == SetCondition.Always && (context.IsWord(i, "NX"u8) || context.IsWord(i, "XX"u8)))
+            {
+                condition = context.IsWord(i, "NX"u8) ? SetCondition.IfMissing : SetCondition.IfPresent;
+            }
+            else if (!isFormat && (isMerge || !context.IsWord(i, "FPHA"u8)))
+            {
+                context.Reply.Error(ErrorText.Syntax);
+                return false;
+            }
+            else if (++i == context.Args.Count)
+            {
+                context.WrongArgumentCount();
+                return false;
+            }
+            else if (isFormat && !context.Args[i].SequenceEqual("JSON"u8) && !context.Args[i].SequenceEqual("STRING"u8))
+            {
+                return request.Fail(JsonErrors.WrongValueFormat);
+            }
+            else if (!isFormat && (precision = PrecisionAt(context, i)) == FloatPrecision.AsWritten)
+            {
+                return request.Fail(JsonErrors.WrongPrecision);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Answers OK and announces the change, or answers null if there was none.</summary>
+    public static void Finish(in JsonRequest request, SetAction action, ReadOnlySpan<byte> name)
+    {
+        if (action == SetAction.None)
+        {
+            request.Reply.NullBulk();
+            return;
+        }
+
+        request.Changed(name);
+        request.Reply.Ok();
+    }
+
+    private static FloatPrecision PrecisionAt(CommandContext context, int index) =>
+        context.IsWord(index, "FP16"u8) ? FloatPrecision.F16
+        : context.IsWord(index, "BF16"u8) ? FloatPrecision.BF16
+        : context.IsWord(index, "FP32"u8) ? FloatPrecision.F32
+        : context.IsWord(index, "FP64"u8) ? FloatPrecision.F64
+        : FloatPrecision.AsWritten;
+
+    private static bool TryApply(in JsonRequest request, JsonEditor editor, SetAction action, JsonValue value)
+    {
+        if (action != SetAction.Change)
+        {
+            return action == SetAction.None || SetPlan.TryAdd(request, editor, value);
+        }
+
+        JsonMatches matches = request.Matches;
+        ReadOnlySpan<int> order = matches.Count == 1 ? [0] : matches.OutermostInEditOrder();
+
+        // The old values are measured only where that decides.
+        long growth = order.Length * value.TextSize;
+        if (!editor.HasRoomFor(growth))
+        {
+            foreach (int match in order)
+            {
+                growth -= matches[match].TextSize;
+            }
+
+            if (!request.HasRoomFor(editor, growth))
+            {
+                return false;
+            }
+        }
+
+        foreach (int match in order)
+        {
+            editor.Replace(matches.LocationOf(match), value);
+            request.Edited();
+        }
+
+        return true;
+    }
+}

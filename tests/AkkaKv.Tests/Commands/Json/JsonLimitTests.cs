@@ -1,0 +1,108 @@
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands.Json;
+
+public sealed class JsonLimitTests : JsonNodeTest
+{
+    private const string TooManySteps = "ERR the path takes too many steps";
+
+    [Fact]
+    public void A_path_may_be_neither_too_long_nor_too_deep()
+    {
+        Given("[1]");
+        string Grouped(int depth) => $"$[?{new string('(', depth)}@{new string(')', depth)}]";
+        string Filtered(int depth) => $"${Repeated("[?$", depth)}{new string(']', depth)}";
+        Assert.Equal("[]", Get("$." + new string('a', JsonPathLimits.LengthMax - 2)));
+        Assert.EndsWith("the path is too long.", Get("$." + new string('a', JsonPathLimits.LengthMax - 1)));
+        Assert.Equal("[1]", Get(Grouped(JsonPathLimits.ParenthesesMax)));
+        Assert.EndsWith("parentheses are nested too deeply.", Get(Grouped(100_000)));
+        Assert.Equal("[1]", Get(Filtered(JsonPathLimits.FilterNestingMax)));
+        Assert.EndsWith("filters are nested too deeply.", Get(Filtered(JsonPathLimits.FilterNestingMax + 1)));
+        Assert.Equal("[1]", Get($"$[?{Repeated("@==0", 30_000, "||")}||@==1]"));
+    }
+
+    [Fact]
+    public void A_path_with_too_many_matches_or_steps_is_given_up()
+    {
+        Given(Nested(JsonLimits.DepthMax));
+        AssertRefused("ERR the path has too many matches", "JSON.DEL", "j", "$..*..*..*..*..*");
+        AssertRefused(TooManySteps, "JSON.MGET", "none", "j", "$..[?$..[?$..[?$..x]]]");
+    }
+
+    [Fact]
+    public void Searches_in_short_arrays_count_by_their_length()
+    {
+        Given($"[{Repeated("0", 4000, ",")}]");
+        AssertRefused(TooManySteps, "JSON.GET", "j", "$[?$[?$[-1]==1]]");
+    }
+
+    [Fact]
+    public void A_large_document_allows_as_many_matches_as_it_has_values()
+    {
+        Given($"[{Repeated("0", 200_000, ",")},1]");
+        Assert.Equal("(integer) 200000", Ask("JSON.DEL", "j", "$..[?@==0]"));
+        Assert.Equal("[1]", Document);
+    }
+
+    [Fact]
+    public void A_regular_expression_does_not_backtrack_and_is_limited()
+    {
+        Given($"[`{new string('a', 100_000)}b`]");
+        Assert.Equal("[]", Get("$[?@=~'^(a+)+$']"));
+        Assert.Equal("ERR the regular expression is too large", Get("$[?@=~'((a|b){40}){40}']"));
+        Assert.Equal("ERR the regular expression is too large", Get($"$[?@=~'{new string('a', JsonPathLimits.PatternSizeMax + 1)}']"));
+        Assert.StartsWith(TooManySteps, Get("$[?@=~'a.{900}c']"));
+    }
+
+    [Fact]
+    public void A_master_is_not_held_to_the_limits_of_work()
+    {
+        Given(Nested(50));
+        string[] request = ["JSON.CLEAR", "j", "$..*..*..*..*"];
+        Assert.StartsWith("(error) ERR the path has too many matches", Ask(request));
+        TestClient master = ConnectMaster();
+        master.DoMany(request);
+        Assert.Equal(Nested(5), Document);
+    }
+
+    [Fact]
+    public void A_short_request_cannot_cause_a_huge_reply()
+    {
+        const string TooLarge = "(error) ERR the reply is too large for a document of this size";
+        string often = $"$[{Repeated("0", 1000, ",")}]";
+        Given($"[`{new string('x', 100_000)}`]");
+        Assert.Equal(TooLarge, Ask("JSON.GET", "j", often));
+        Assert.Equal(TooLarge, Ask("JSON.RESP", "j", often));
+        Given(Nested(100));
+        Assert.Equal(TooLarge, Ask("JSON.GET", "j", "INDENT", new string(' ', 10_000)));
+    }
+
+    [Theory]
+    [InlineData("JSON.SET j $..a {0}", 2)]
+    [InlineData("JSON.SET j $.b.c {0}", 2)]
+    [InlineData("JSON.MERGE j $..a {0}", 2)]
+    [InlineData("JSON.MSET j $.a 1 j $.b.a {0}", 2)]
+    [InlineData("JSON.ARRAPPEND j $..a 1 {0}", 3)]
+    [InlineData("JSON.ARRINSERT j $..a 0 {0}", 3)]
+    public void A_write_that_is_too_deep_for_one_match_changes_none(string request, int level)
+    {
+        Given("{`a`:[],`b`:{`a`:[]}}");
+        AssertRefused("ERR recursion limit exceeded", request.Replace("{0}", Nested(JsonLimits.DepthMax - level + 1), StringComparison.Ordinal).Split(' '));
+        Assert.DoesNotContain("error", Line(request.Replace("{0}", Nested(JsonLimits.DepthMax - level), StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Equal("OK", Ask("JSON.SET", "copy", "$", Document));
+    }
+
+    [Theory]
+    [InlineData("JSON.SET j $.*")]
+    [InlineData("JSON.MERGE j $.*")]
+    [InlineData("JSON.MSET j $[0] 1 j $.*")]
+    [InlineData("JSON.STRAPPEND j $.*")]
+    [InlineData("JSON.ARRAPPEND j $.*")]
+    public void A_write_that_is_too_large_with_all_its_matches_changes_none(string request)
+    {
+        Given($"[{Repeated("``,[]", 6000, ",")}]");
+        AssertRefused("ERR " + JsonLimits.TooLarge, [.. request.Split(' '), $"`{new string('x', 100_000)}`"]);
+    }
+}

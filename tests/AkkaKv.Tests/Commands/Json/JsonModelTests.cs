@@ -1,0 +1,173 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Tests.Commands.Json;
+
+/// <summary>Random paths and edits, compared with the same on nodes of System.Text.Json.</summary>
+public sealed class JsonModelTests : JsonNodeTest
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Random_paths_select_what_the_model_selects(int seed)
+    {
+        var random = new RandomJson(seed);
+        int withMatches = 0;
+        for (int round = 0; round < 60; round++)
+        {
+            var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
+            Given(root.Text);
+            for (int i = 0; i < 20; i++)
+            {
+                ModelPath path = random.Path();
+                string[] expected = [.. path.Select(root).Select(place => place.Text)];
+                Assert.Equal($"{path.Text} [{string.Join(',', expected)}]", $"{path.Text} {Node.Do("JSON.GET", "j", path.Text).Text}");
+                Assert.Equal(expected.FirstOrDefault("ERR Path does not exist"), Node.Do("JSON.GET", "j", path.Text[1..]).Text);
+                withMatches += Math.Sign(expected.Length);
+            }
+        }
+
+        Assert.InRange(withMatches, 300, 1200);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Random_edits_leave_what_they_leave_in_the_model(int seed)
+    {
+        var random = new RandomJson(seed);
+        int changes = 0;
+        for (int round = 0; round < 100; round++)
+        {
+            var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
+            Given(root.Text);
+            for (int i = 0; i < 12 && root.Children.Any(); i++)
+            {
+                string before = root.Text;
+                ModelPath path = random.Path();
+                string[] request = Edit(random, path.Text, [.. path.Select(root)]);
+                Node.Do(request);
+                RespValue stored = Node.Do("JSON.GET", "j");
+                string expected = root.Children.Any() ? root.Text : "(nil)";
+                string shown = string.Join(' ', request);
+                Assert.Equal($"{shown} {expected}", $"{shown} {(stored.Kind == RespKind.Null ? "(nil)" : stored.Text)}");
+                changes += expected == before ? 0 : 1;
+            }
+        }
+
+        Assert.InRange(changes, 150, 1200);
+    }
+
+    /// <summary>Draws a command, and does to the model what it should do.</summary>
+    private static string[] Edit(RandomJson random, string path, JsonPlace[] matches)
+    {
+        string value = random.Value(random.Random.Next(3));
+        JsonPlace[] backwards = [.. matches.OrderByDescending(place => place.Address, StringComparer.Ordinal)];
+        JsonArray[] arrays = [.. backwards.Select(place => place.Value).OfType<JsonArray>()];
+        switch (random.Random.Next(12))
+        {
+            case 0:
+                Change(backwards, _ => value);
+                return ["JSON.SET", "j", path, value, "XX"];
+            case 1 when matches.Length > 0:
+                Change(backwards, _ => value);
+                return ["JSON.MSET", "j", path, value];
+            case 2 when matches.Length > 0:
+                Array.ForEach(matches, place => Put(place, Find(place, out JsonNode? old) ? Merged(old?.DeepClone(), JsonNode.Parse(value)) : null));
+                return ["JSON.MERGE", "j", path, value];
+            case 3:
+                Change(backwards, old => old.Kind == JsonValueKind.Number ? (old.Number + 2).ToString(CultureInfo.InvariantCulture) : null);
+                return ["JSON.NUMINCRBY", "j", path, "2"];
+            case 4:
+                Change(backwards, old => old.Kind == JsonValueKind.String ? old.Text[..^1] + "z\"" : null);
+                return ["JSON.STRAPPEND", "j", path, "\"z\""];
+            case 5:
+                Change(backwards, old => old.Text switch { "true" => "false", "false" => "true", _ => null });
+                return ["JSON.TOGGLE", "j", path];
+            case 6:
+                Change(backwards, old => old.Kind switch { JsonValueKind.Array => "[]", JsonValueKind.Object => "{}", JsonValueKind.Number => "0", _ => null });
+                return ["JSON.CLEAR", "j", path];
+            case 7:
+                Array.ForEach(arrays, array => array.Add(JsonNode.Parse(value)));
+                return ["JSON.ARRAPPEND", "j", path, value];
+            case 8:
+                Array.ForEach(arrays, array => array.Insert(0, JsonNode.Parse(value)));
+                return ["JSON.ARRINSERT", "j", path, "0", value];
+            case 9:
+                Array.ForEach(arrays, array => array.RemoveRange(0, Math.Min(1, array.Count)));
+                return ["JSON.ARRPOP", "j", path, "0"];
+            case 10:
+                Array.ForEach(arrays, array => array.RemoveRange(Math.Min(3, array.Count), Math.Max(array.Count - 3, 0)));
+                return ["JSON.ARRTRIM", "j", path, "0", "2"];
+            default:
+                foreach (JsonPlace place in backwards.DistinctBy(place => place.Address))
+                {
+                    (place.Parent!.Value as JsonObject)?.RemoveAt(place.Index);
+                    (place.Parent.Value as JsonArray)?.RemoveAt(place.Index);
+                }
+
+                return ["JSON.DEL", "j", path];
+        }
+    }
+
+    private static void Change(JsonPlace[] places, Func<JsonPlace, string?> change)
+    {
+        foreach (JsonPlace place in places)
+        {
+            if (Find(place, out JsonNode? old) && change(new JsonPlace(old)) is { } text)
+            {
+                Put(place, JsonNode.Parse(text));
+            }
+        }
+    }
+
+    /// <summary>What lies now where the place was, by names and indexes.</summary>
+    private static bool Find(JsonPlace place, out JsonNode? value)
+    {
+        value = place.Value;
+        if (place.Parent is null)
+        {
+            return true;
+        }
+
+        JsonPlace? found = Find(place.Parent, out JsonNode? parent)
+            ? new JsonPlace(parent).Children.FirstOrDefault(child => child.Name == place.Name && (place.Name is not null || child.Index == place.Index))
+            : null;
+        value = found?.Value;
+        return found is not null;
+    }
+
+    private static void Put(JsonPlace place, JsonNode? value)
+    {
+        if (Find(place, out _) && Find(place.Parent!, out JsonNode? parent))
+        {
+            _ = place.Name is null ? parent![place.Index] = value : parent![place.Name] = value;
+        }
+    }
+
+    /// <summary>RFC 7396.</summary>
+    private static JsonNode? Merged(JsonNode? target, JsonNode? patch)
+    {
+        if (patch is not JsonObject members)
+        {
+            return patch?.DeepClone();
+        }
+
+        JsonObject result = target as JsonObject ?? [];
+        foreach ((string name, JsonNode? member) in members)
+        {
+            if (member is null)
+            {
+                result.Remove(name);
+            }
+            else
+            {
+                result[name] = Merged(result[name]?.DeepClone(), member);
+            }
+        }
+
+        return result;
+    }
+}

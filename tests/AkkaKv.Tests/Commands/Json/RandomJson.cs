@@ -1,0 +1,135 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace AkkaKv.Tests.Commands.Json;
+
+/// <summary>A place in a document of System.Text.Json: the child of <paramref name="Parent"/> that has a name or an index.</summary>
+internal sealed record JsonPlace(JsonNode? Value, JsonPlace? Parent = null, string? Name = null, int Index = 0)
+{
+    public IEnumerable<JsonPlace> Children => Value switch
+    {
+        JsonObject members => members.Select((member, index) => new JsonPlace(member.Value, this, member.Key, index)),
+        JsonArray elements => elements.Select((element, index) => new JsonPlace(element, this, null, index)),
+        _ => [],
+    };
+
+    public IEnumerable<JsonPlace> WithDescendants => Children.SelectMany(child => child.WithDescendants).Prepend(this);
+
+    /// <summary>Sorts as the places stand in the document's text.</summary>
+    public string Address => Parent is null ? "" : $"{Parent.Address}{Index:D4}/";
+
+    public JsonValueKind Kind => Value?.GetValueKind() ?? JsonValueKind.Null;
+
+    public string Text => Value?.ToJsonString() ?? "null";
+
+    public decimal Number => decimal.Parse(Text, CultureInfo.InvariantCulture);
+}
+
+/// <summary>The text of a path, and its meaning in the plainest form.</summary>
+internal sealed record ModelPath(string Text, Func<JsonPlace, IEnumerable<JsonPlace>> Select);
+
+/// <summary>Draws documents and paths from few names and values, so that paths often match.</summary>
+internal sealed class RandomJson(int seed)
+{
+    private static readonly string[] Names = ["a", "b", "c", "d e"];
+    private static readonly string[] Scalars = ["0", "1", "2", "-3", "1.5", "\"x\"", "\"xy\"", "\"\"", "true", "false", "null"];
+
+    public Random Random { get; } = new(seed);
+
+    public string Value(int depth) => Random.Next(depth == 0 ? 4 : 0, 6) switch
+    {
+        < 4 => Container(depth),
+        _ when Random.Next(30) == 0 => $"\"{new string('y', Random.Next(3000))}\"",
+        _ => Pick(Scalars),
+    };
+
+    public string Container(int depth) => Random.Next(2) == 0
+        ? $"[{string.Join(',', Enumerable.Range(0, Random.Next(depth == 1 && Random.Next(10) == 0 ? 200 : 5)).Select(_ => Value(depth - 1)))}]"
+        : $"{{{string.Join(',', Names.OrderBy(_ => Random.Next()).Take(Random.Next(1, 5)).Select(name => $"\"{name}\":{Value(depth - 1)}"))}}}";
+
+    public ModelPath Path() => Steps("$", Random.Next(1, 4), filters: 2);
+
+    private static int Clamp(int index, int count) => Math.Clamp(index < 0 ? index + count : index, 0, count);
+
+    private static JsonPlace RootOf(JsonPlace place) => place.Parent is null ? place : RootOf(place.Parent);
+
+    private static bool Compare(string comparison, JsonPlace left, JsonPlace right)
+    {
+        int? order = (left.Kind, right.Kind) switch
+        {
+            (JsonValueKind.Number, JsonValueKind.Number) => left.Number.CompareTo(right.Number),
+            (JsonValueKind.String, JsonValueKind.String) => string.CompareOrdinal((string?)left.Value, (string?)right.Value),
+            (JsonValueKind.True or JsonValueKind.False, JsonValueKind.True or JsonValueKind.False) => ((bool)left.Value!).CompareTo((bool)right.Value!),
+            (JsonValueKind.Null, JsonValueKind.Null) => 0,
+            _ => null,
+        };
+        return comparison switch
+        {
+            "<" => order < 0,
+            "<=" => order <= 0,
+            ">" => order > 0,
+            ">=" => order >= 0,
+            _ => JsonNode.DeepEquals(left.Value, right.Value),
+        };
+    }
+
+    private T Pick<T>(T[] choices) => choices[Random.Next(choices.Length)];
+
+    private ModelPath Steps(string start, int count, int filters)
+    {
+        var path = new ModelPath(start, place => [start == "$" ? RootOf(place) : place]);
+        for (int i = 0; i < count; i++)
+        {
+            (ModelPath before, ModelPath step) = (path, Step(filters));
+            path = Random.Next(4) == 0
+                ? new ModelPath($"{before.Text}..{step.Text.TrimStart('.')}", place => before.Select(place).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
+                : new ModelPath(before.Text + step.Text, place => before.Select(place).SelectMany(step.Select));
+        }
+
+        return path;
+    }
+
+    private ModelPath Step(int filters)
+    {
+        string[] names = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Pick(Names))];
+        int[] indexes = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Random.Next(-4, 4))];
+        (int? start, int? end, int stride) = (Pick<int?>([null, -2, 0, 1]), Pick<int?>([null, -1, 2, 9]), Random.Next(1, 3));
+        static IEnumerable<JsonPlace> Elements(JsonPlace place, Func<int, int, bool> isChosen) =>
+            place.Value is JsonArray array ? place.Children.Where(child => isChosen(child.Index, array.Count)) : [];
+
+        switch (Random.Next(filters > 0 ? 7 : 5))
+        {
+            case 0 or 1:
+                string text = names is [{ Length: 1 } name] ? "." + name : $"[{string.Join(", ", names.Select(name => $"'{name}'"))}]";
+                return new ModelPath(text, place => names.SelectMany(name => place.Children.Where(child => child.Name == name)));
+            case 2:
+                return new ModelPath($"[{string.Join(',', indexes)}]", place => indexes.SelectMany(index => Elements(place, (at, count) => at == Clamp(index, count))));
+            case 3:
+                return new ModelPath($"[{start}:{end}:{stride}]", place => Elements(place, (at, count) =>
+                    at >= Clamp(start ?? 0, count) && at < Clamp(end ?? count, count) && (at - Clamp(start ?? 0, count)) % stride == 0));
+            case 4:
+                return new ModelPath(Pick([".*", "[*]"]), place => place.Children);
+            default:
+                (string condition, Func<JsonPlace, bool> holds) = Condition(filters - 1);
+                return new ModelPath($"[?{condition}]", place => place.Children.Where(holds));
+        }
+    }
+
+    private (string Text, Func<JsonPlace, bool> Holds) Condition(int filters)
+    {
+        if (Random.Next(5) == 0)
+        {
+            var (first, second, third) = (Condition(0), Condition(0), Condition(0));
+            return ($"({first.Text} || {second.Text}&&{third.Text})", place => first.Holds(place) || (second.Holds(place) && third.Holds(place)));
+        }
+
+        string literal = Pick(Scalars);
+        ModelPath left = Steps("@", Random.Next(2), filters);
+        ModelPath right = Random.Next(4) == 0 ? Steps(Pick(["@", "$"]), 1, 0) : new ModelPath(literal, _ => [new JsonPlace(JsonNode.Parse(literal))]);
+        string comparison = Pick(["", "==", "!=", "<", "<=", ">", ">="]);
+        return comparison == ""
+            ? (left.Text, place => left.Select(place).Any())
+            : (left.Text + comparison + right.Text, place => left.Select(place).Any(one => right.Select(place).Any(other => Compare(comparison, one, other))) != (comparison == "!="));
+    }
+}
