@@ -14,7 +14,7 @@ public sealed class ParameterRoundTripTests : IDisposable
     /// <summary>Each parameter is given all of them, and goes on with those that it takes.</summary>
     private static readonly string[] Extremes =
     [
-        "", "0", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807", "18446744073709551615",
+        "", "0", "0.5", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807", "18446744073709551615",
         "1b", "100%", "5%", "1048576", "1gb", "8388607tb", "9007199254740993",
         "yes", "no", "always", "everysec", "optional", "debug", "verbose", "notice", "warning", "allchannels", "resetchannels", "unknown-endpoint", "CN", "uri", "off",
         "volatile-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random", "allkeys-lrm", "noeviction", "nothing", "safe failover",

@@ -12,6 +12,7 @@ internal static class FuzzTargets
         (AofTarget.TargetName, () => new AofTarget()),
         (DumpTarget.TargetName, () => new DumpTarget()),
         (SketchTarget.TargetName, () => new SketchTarget()),
+        (FilterTarget.TargetName, () => new FilterTarget()),
         (ArchiveTarget.TargetName, () => new ArchiveTarget()),
         (ReplicationTarget.TargetName, () => new ReplicationTarget()),
         (HoconTarget.TargetName, () => new HoconTarget()),
