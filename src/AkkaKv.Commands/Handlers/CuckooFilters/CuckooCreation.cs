@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
@@ -94,7 +95,7 @@ internal static class CuckooCreation
 
         if (number < min || number > max)
         {
-            context.Reply.Error(FormattableString.Invariant($"{System.Text.Encoding.ASCII.GetString(name)}: value must be in the range [{min}, {max}]"));
+            context.Reply.Error(FormattableString.Invariant($"{Encoding.ASCII.GetString(name)}: value must be in the range [{min}, {max}]"));
             return false;
         }
 

@@ -93,14 +93,16 @@ internal unsafe struct LayerChain<TShape>
 
     private byte* Take(NativeHeap heap, long size, out byte sizeClass)
     {
+        var before = heap.UsedBytes;
         var block = heap.Allocate(size, out sizeClass);
-        Cost += NativeHeap.CostOf(block, sizeClass);
+        Cost += heap.UsedBytes - before;
         return block;
     }
 
     private void Release(NativeHeap heap, byte* block, byte sizeClass)
     {
-        Cost -= NativeHeap.CostOf(block, sizeClass);
+        var before = heap.UsedBytes;
         heap.Free(block, sizeClass);
+        Cost += heap.UsedBytes - before;
     }
 }

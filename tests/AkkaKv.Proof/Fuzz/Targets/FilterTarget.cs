@@ -27,7 +27,8 @@ internal sealed class FilterTarget : IFuzzTarget
     public string Name => TargetName;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Words => ["\0\0\0\0\0\0\0\0", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\x02\0", "\x02\x81\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\0\0\0\0\0\0\xF8\x7F", "\x01\0\0\0\0\0\0\0"];
+    public IReadOnlyList<string> Words =>
+        ["\0\0\0\0\0\0\0\0", "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\x02\0", "\x02\x81\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF", "\0\0\0\0\0\0\xF8\x7F", "\x01\0\0\0\0\0\0\0"];
 
     private static ReadOnlySpan<byte> Key => "key"u8;
 

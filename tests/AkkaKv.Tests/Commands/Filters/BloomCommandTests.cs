@@ -16,7 +16,8 @@ public sealed class BloomCommandTests : IDisposable
     {
         _node.Line("BF.RESERVE f 0.1 10");
         _node.Line("BF.ADD f item1");
-        string header = Bytes("0100000000000000 01000000 05000000 02000000 0800000000000000 4000000000000000 0100000000000000 9a9999999999a93f 4af7d49edef01840 05000000 0a00000000000000 00");
+        string header = Bytes("0100000000000000 01000000 05000000 02000000")
+            + Bytes("0800000000000000 4000000000000000 0100000000000000 9a9999999999a93f 4af7d49edef01840 05000000 0a00000000000000 00");
         Assert.Equal([("1", header), ("9", Bytes("0108008000042000"))], _node.Chunks("BF", "f"));
         Assert.Equal("[(integer) 0, \"\"]", _node.Line("BF.SCANDUMP f 9"));
     }
@@ -77,7 +78,8 @@ public sealed class BloomCommandTests : IDisposable
         {
             BloomProbes probes = new(new BloomLayer { Bits = bits });
             ulong lastMultiple = ulong.MaxValue / bits * bits;
-            ulong[] hashes = [0, bits - 1, bits, lastMultiple - 1, lastMultiple, ulong.MaxValue, .. Enumerable.Range(0, 1000).Select(_ => (ulong)random.NextInt64(long.MinValue, long.MaxValue))];
+            IEnumerable<ulong> drawn = Enumerable.Range(0, 1000).Select(_ => (ulong)random.NextInt64(long.MinValue, long.MaxValue));
+            ulong[] hashes = [0, bits - 1, bits, lastMultiple - 1, lastMultiple, ulong.MaxValue, .. drawn];
             Assert.Equal(hashes.Select(hash => hash % bits), hashes.Select(probes.PositionOf));
         }
     }
