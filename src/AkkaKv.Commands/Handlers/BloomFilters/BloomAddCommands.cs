@@ -121,7 +121,7 @@ internal static class BloomAddCommands
             return FilterRules.Refuse(context, "ERR problem inserting into filter: it cannot grow any further"u8);
         }
 
-        if (!FilterRules.HasMemory(context, filter.View.DataBytes, bytes))
+        if (!LargeAllocation.Fits(context, filter.View.DataBytes, bytes))
         {
             return FilterRules.Refuse(context, ErrorText.OutOfMemory);
         }

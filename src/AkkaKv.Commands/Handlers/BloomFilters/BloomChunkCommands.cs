@@ -63,7 +63,7 @@ internal static class BloomChunkCommands
             return FilterRules.Refuse(context, BadData);
         }
 
-        if (!FilterRules.MayCreate(context, bytes))
+        if (!LargeAllocation.Allows(context, bytes))
         {
             return false;
         }

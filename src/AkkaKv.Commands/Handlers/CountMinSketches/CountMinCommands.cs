@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
@@ -151,7 +150,7 @@ internal static class CountMinCommands
     {
         if (!context.Require(depth >= 1 && width < long.MaxValue / depth, "CMS: invalid init arguments"u8)
             || !context.Require(CountMinView.Allows(width, depth), "CMS: Insufficient memory to create the key"u8)
-            || !FilterRules.MayCreate(context, CountMinView.SizeOf((int)width, (int)depth)))
+            || !LargeAllocation.Allows(context, CountMinView.SizeOf((int)width, (int)depth)))
         {
             return false;
         }

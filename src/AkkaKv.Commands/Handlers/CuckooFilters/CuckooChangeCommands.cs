@@ -179,7 +179,7 @@ internal static class CuckooChangeCommands
     private static Insertion AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         Insertion outcome = filter.Add(item, onlyIfAbsent);
-        if (outcome != Insertion.NeedsLayer || filter.NextLayerBytes == 0 || !FilterRules.HasMemory(context, filter.View.DataBytes, filter.NextLayerBytes))
+        if (outcome != Insertion.NeedsLayer || filter.NextLayerBytes == 0 || !LargeAllocation.Fits(context, filter.View.DataBytes, filter.NextLayerBytes))
         {
             return outcome;
         }

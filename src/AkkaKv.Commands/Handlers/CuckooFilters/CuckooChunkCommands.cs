@@ -75,7 +75,7 @@ internal static class CuckooChunkCommands
             return FilterRules.Refuse(context, "Couldn't create filter!"u8);
         }
 
-        if (!FilterRules.MayCreate(context, bytes))
+        if (!LargeAllocation.Allows(context, bytes))
         {
             return false;
         }

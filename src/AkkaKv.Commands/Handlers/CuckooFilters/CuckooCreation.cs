@@ -67,7 +67,7 @@ internal static class CuckooCreation
             return FilterRules.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
         }
 
-        if (!FilterRules.MayCreate(context, bytes))
+        if (!LargeAllocation.Allows(context, bytes))
         {
             return false;
         }

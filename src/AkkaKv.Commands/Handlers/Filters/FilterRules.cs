@@ -1,5 +1,3 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Filters;
 
@@ -8,9 +6,6 @@ namespace AkkaKv.Commands.Handlers.Filters;
 /// <summary>What the commands on Bloom and cuckoo filters have in common. Several of RedisBloom's errors lack the code ERR, and so do ours.</summary>
 internal static class FilterRules
 {
-    // Any write may end a little above maxmemory.
-    private const long ToleratedExcessBytes = 64 * 1024;
-
     public static ReadOnlySpan<byte> NotFound => "ERR not found"u8;
 
     public static ReadOnlySpan<byte> KeyExists => "ERR item exists"u8;
@@ -31,25 +26,6 @@ internal static class FilterRules
         context.Reply.Error(error);
         return false;
     }
-
-    /// <summary>
-    /// Whether a filter of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. A short request can ask for gigabytes, which the gate for maxmemory
-    /// does not see. Where keys are evicted they make room afterwards, so only the filter itself must fit.
-    /// </summary>
-    public static bool HasMemory(CommandContext context, long bytes, long addedBytes)
-    {
-        ServerSettings settings = context.Settings;
-        if (settings.MaxMemory == 0 || context.IsReplicated)
-        {
-            return true;
-        }
-
-        long staying = settings.MaxMemoryPolicy.Order == EvictionOrder.None ? context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes : bytes;
-        return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
-    }
-
-    /// <summary>As <see cref="HasMemory"/> for a new filter, and writes the error.</summary>
-    public static bool MayCreate(CommandContext context, long bytes) => HasMemory(context, 0, bytes) || Refuse(context, ErrorText.OutOfMemory);
 
     /// <summary>Signals a new filter, and propagates it as its header: the command's own arguments leave some parameters to settings, which replicas may have otherwise.</summary>
     public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)

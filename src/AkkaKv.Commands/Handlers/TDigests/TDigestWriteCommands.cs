@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
@@ -105,7 +104,7 @@ internal static class TDigestWriteCommands
         }
 
         if (context.Require(compression <= TDigestView.CompressionMax, "ERR T-Digest: allocation of destination digest failed"u8)
-            && FilterRules.MayCreate(context, TDigestEditor.MergedSizeMax((int)compression, sources))
+            && LargeAllocation.Allows(context, TDigestEditor.MergedSizeMax((int)compression, sources))
             && context.Require(TDigestEditor.Merge(context.Database, args[1], (int)compression, sources), Overflow))
         {
             Succeed(context);

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace.Values.Sketches;
 
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
@@ -51,5 +50,5 @@ public readonly ref struct CountMinView
         return least;
     }
 
-    internal ref uint CounterOf(ReadOnlySpan<byte> item, int row) => ref Counters[(row * Width) + (int)(MurmurHash2.Of(item, (uint)row) % (uint)Width)];
+    internal ref uint CounterOf(ReadOnlySpan<byte> item, int row) => ref Counters[(row * Width) + (int)(MurmurHash.Of32(item, (uint)row) % (uint)Width)];
 }

@@ -100,9 +100,9 @@ public readonly ref struct TopKView
         return ranked;
     }
 
-    internal static uint FingerprintOf(ReadOnlySpan<byte> item) => MurmurHash2.Of(item, FingerprintSeed);
+    internal static uint FingerprintOf(ReadOnlySpan<byte> item) => MurmurHash.Of32(item, FingerprintSeed);
 
-    internal ref TopKBucket BucketOf(ReadOnlySpan<byte> item, int row) => ref Buckets[(row * Width) + (int)(MurmurHash2.Of(item, (uint)row) % (uint)Width)];
+    internal ref TopKBucket BucketOf(ReadOnlySpan<byte> item, int row) => ref Buckets[(row * Width) + (int)(MurmurHash.Of32(item, (uint)row) % (uint)Width)];
 
     /// <summary>The place of an item, or -1.</summary>
     internal int Find(ReadOnlySpan<byte> item, uint fingerprint)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Tests.Commands.Harness;
 using Xunit.Abstractions;
@@ -19,10 +20,10 @@ public sealed class CountMinTests(ITestOutputHelper output) : IDisposable
         byte[] hashes = new byte[256 * 4];
         for (int length = 0; length < 256; length++)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(hashes.AsSpan(4 * length), MurmurHash2.Of(key.AsSpan(0, length), (uint)(256 - length)));
+            BinaryPrimitives.WriteUInt32LittleEndian(hashes.AsSpan(4 * length), MurmurHash.Of32(key.AsSpan(0, length), (uint)(256 - length)));
         }
 
-        Assert.Equal(0x27864C1Eu, MurmurHash2.Of(hashes, 0));
+        Assert.Equal(0x27864C1Eu, MurmurHash.Of32(hashes, 0));
     }
 
     [Theory]

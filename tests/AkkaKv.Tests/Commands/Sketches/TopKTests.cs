@@ -1,3 +1,4 @@
+using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Keyspace.Values.TopK;
 using AkkaKv.Tests.Commands.Harness;
@@ -8,7 +9,7 @@ namespace AkkaKv.Tests.Commands.Sketches;
 
 public sealed class TopKTests(ITestOutputHelper output) : IDisposable
 {
-    private static readonly uint FingerprintOfA = MurmurHash2.Of("a"u8, 1919);
+    private static readonly uint FingerprintOfA = MurmurHash.Of32("a"u8, 1919);
 
     private readonly TestNode _node = new();
 
