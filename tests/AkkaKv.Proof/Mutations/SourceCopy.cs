@@ -20,7 +20,7 @@ internal sealed class SourceCopy : IDisposable
         var root = FindRoot();
         foreach (var file in root.EnumerateFiles())
             file.CopyTo(Path.Combine(_directory.FullName, file.Name));
-        foreach (var name in (string[])["src", "hocon", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests", "tests/AkkaKv.Benchmarks"])
+        foreach (var name in (string[])["src", "hocon", "docs", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests", "tests/AkkaKv.Benchmarks"])
             Copy(new DirectoryInfo(Path.Combine(root.FullName, name)), Path.Combine(_directory.FullName, name));
     }
 

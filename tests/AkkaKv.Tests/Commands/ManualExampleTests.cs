@@ -1,0 +1,33 @@
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands;
+
+/// <summary>The examples of the manual give the replies that it shows.</summary>
+public sealed class ManualExampleTests
+{
+    [Fact]
+    public void The_page_on_JSON_and_filters_shows_real_replies()
+    {
+        using var page = new StreamReader(typeof(ManualExampleTests).Assembly.GetManifestResourceStream("json-and-filters.md")!);
+        string[] lines = page.ReadToEnd().Split('\n');
+        using var node = new TestNode();
+        var shown = lines.Zip(lines[1..]).Where(pair => pair.First.StartsWith("> ", StringComparison.Ordinal)).ToList();
+
+        var real = shown.Select(pair => (pair.First, Reply: Show(node.Do(Words(pair.First[2..]))))).ToList();
+
+        Assert.NotEmpty(shown);
+        Assert.Equal(shown.Select(pair => $"{pair.First}: {pair.Second}"), real.Select(pair => $"{pair.First}: {pair.Reply}"));
+    }
+
+    private static string Show(RespValue reply) => reply.Kind switch
+    {
+        RespKind.Array => string.Join(", ", reply.Items.Select(Show)),
+        RespKind.Null or RespKind.Error => reply.ToString(),
+        _ => reply.Text,
+    };
+
+    /// <summary>Splits at blanks, except between single quotes.</summary>
+    private static string[] Words(string line) =>
+        [.. line.Split('\'').SelectMany((part, index) => index % 2 == 1 ? [part] : part.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
+}
