@@ -44,7 +44,7 @@ internal static class CountMinRows
             Syntax = "key.key error.double probability.double",
             Complexity = "O(1)",
         },
-        new("cms.merge", -4, "2.0.0", Write | DenyOom, CountMinCommands.Merge)
+        new("cms.merge", -4, "2.0.0", Write | DenyOom | MovableKeys, CountMinCommands.Merge)
         {
             Categories = AclCategories.Cms,
             Keys = [KeySpec.Range("RW access update", 1), KeySpec.Counted("RO access", 2, numberIndex: 0, firstKey: 1, step: 1)],

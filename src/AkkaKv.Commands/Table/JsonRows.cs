@@ -136,7 +136,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1, -2)],
-            Routing = Route.ByKeys,
+            Routing = Route.Split(MergeBy.Values),
             Summary = "Returns the values at a path in several documents.",
             Syntax = "key.key+ path",
             Complexity = "O(K*N)",
@@ -145,7 +145,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1, -1, 3)],
-            Routing = Route.ByKeys,
+            Routing = Route.Split(MergeBy.First),
             Summary = "Sets values in several documents at once.",
             Syntax = "triplet{key.key path value}+",
             Complexity = "O(K*(M+N))",

@@ -71,7 +71,7 @@ internal static class TDigestRows
             Syntax = "key.key",
             Complexity = "O(1)",
         },
-        new("tdigest.merge", -4, "2.4.0", Write | DenyOom, TDigestWriteCommands.Merge)
+        new("tdigest.merge", -4, "2.4.0", Write | DenyOom | MovableKeys, TDigestWriteCommands.Merge)
         {
             Categories = AclCategories.TDigest,
             Keys = [KeySpec.Range("RW access update", 1), KeySpec.Counted("RO access", 2, numberIndex: 0, firstKey: 1, step: 1)],

@@ -8,6 +8,9 @@ public sealed class InfoSumTests
     public void An_unknown_section_stays_empty() => Assert.Equal("", InfoSum.Of(["", ""]));
 
     [Fact]
+    public void A_name_may_be_repeated() => Assert.Equal("module:name=a\r\nmodule:name=b\r\n", InfoSum.Of(["module:name=a\r\nmodule:name=b\r\n", ""]));
+
+    [Fact]
     public void Sizes_for_people_are_those_of_the_sums()
     {
         const string One = "blocked_clients:1\r\nused_memory:1048576\r\nused_memory_human:1.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n";
