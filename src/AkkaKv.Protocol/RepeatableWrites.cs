@@ -20,6 +20,9 @@ public enum RepeatRule
 
     /// <summary>ZADD: with nothing between its key and its first number.</summary>
     NoLeadingOption,
+
+    /// <summary>JSON.SET: of the whole document, without an option. Another path may select something else the second time.</summary>
+    WholeDocument,
 }
 
 /// <summary>
@@ -35,6 +38,7 @@ public static class RepeatableWrites
         ("set", RepeatRule.ExpiryOnly),
         ("expire expireat pexpire pexpireat", RepeatRule.NoCondition),
         ("geoadd zadd", RepeatRule.NoLeadingOption),
+        ("json.set", RepeatRule.WholeDocument),
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>What a write of this rule does.</summary>
@@ -47,6 +51,7 @@ public static class RepeatableWrites
         RepeatRule.ExpiryOnly => request.Count == 3 || (request.Count == 4 && Ascii.EqualsIgnoreCase(request[3], "KEEPTTL"u8)) || (request.Count == 5 && IsExpiry(request[3])),
         RepeatRule.NoCondition => request.Count == 3,
         RepeatRule.NoLeadingOption => request.Count > 2 && request[2] is [var first, ..] && !char.IsAsciiLetter((char)first),
+        RepeatRule.WholeDocument => request.Count == 4 && request[2] is [(byte)'$' or (byte)'.'],
         _ => false,
     };
 
