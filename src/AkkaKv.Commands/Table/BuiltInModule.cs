@@ -31,6 +31,7 @@ public sealed class BuiltInModule
             FileNames = ["redisbloom.so"],
             Options = "",
             NewestCommand = "TDIGEST.MERGE",
+            LoadArguments = [("ERROR_RATE", "bf-error-rate"), ("INITIAL_SIZE", "bf-initial-size"), ("CF_MAX_EXPANSIONS", "cf-max-expansions")],
         },
     ];
 
@@ -45,6 +46,9 @@ public sealed class BuiltInModule
 
     /// <summary>A server that knows this command has the module in a version with all of its types and writing commands.</summary>
     public required string NewestCommand { get; init; }
+
+    /// <summary>The names that may follow the path in its <c>loadmodule</c> line, each with the parameter that the next word sets.</summary>
+    public IReadOnlyList<(string Name, string Parameter)> LoadArguments { get; init; } = [];
 
     internal IReadOnlyList<CommandRow> Rows { get; }
 

@@ -83,8 +83,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case "rename-command" when words.Count == 2:
                 return Rename(words[0], words[1]);
             case "loadmodule" when words.Count > 0:
-                LoadModule(directive);
-                return null;
+                return LoadModule(directive);
             case var name when name.Contains('.', StringComparison.Ordinal):
                 if (words.Count == 0)
                     return "Module config specified without value";
@@ -151,18 +150,25 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>The line of a built-in module has nothing left to do, and its file need not exist.</summary>
-    private void LoadModule(RedisDirective directive)
+    /// <summary>The line of a built-in module only sets parameters by its arguments. Its file need not exist.</summary>
+    private string? LoadModule(RedisDirective directive)
     {
         if (BuiltInModule.OfFile(directive.Words[0]) is not { } module)
         {
             string builtIn = string.Join(", ", BuiltInModule.All.SelectMany(one => one.FileNames));
             settings.Miss(directive, $"No module can be loaded here, so what this one does is missing. Built in are {builtIn}");
+            return null;
         }
-        else if (directive.Words.Count > 1)
+
+        foreach (string[] pair in directive.Words.Skip(1).Chunk(2))
         {
-            settings.Miss(directive, $"The module {module.Name} is built in, and does not take the argument '{directive.Words[1]}'");
+            if (module.LoadArguments.FirstOrDefault(known => known.Name.Equals(pair[0], StringComparison.OrdinalIgnoreCase)).Parameter is not { } parameter)
+                settings.Miss(directive, $"The module {module.Name} is built in, and does not take the argument '{pair[0]}'");
+            else if ((pair is [_, var value] ? SetParameter(ConfigTable.Find(parameter)!, value, directive) : "it needs a value") is { } wrong)
+                return $"Invalid argument '{pair[0]}': {wrong}";
         }
+
+        return null;
     }
 
     /// <summary>Each line finds the commands as those before it have left them.</summary>
