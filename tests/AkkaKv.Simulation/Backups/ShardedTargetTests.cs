@@ -21,6 +21,8 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         "PFADD @a:p @n; PFMERGE @b:p @a:p; RPUSH @a:o @n 3; SORT @a:o DESC STORE @b:sorted",
         "GEOADD @a:g 13 38 m@n; GEOSEARCHSTORE @b:gs @a:g FROMLONLAT 13 38 BYRADIUS 1 km; GEORADIUS @a:g 13 38 1 km STOREDIST @b:gr",
         "HSET @a:h f @n; HPEXPIREAT @a:h 4000000000000 FIELDS 1 f; RENAME @a:h @b:h@n",
+        "JSON.MSET @a:j $ [@n] @b:j $ [1]; JSON.ARRAPPEND @b:j $ @n; CMS.INITBYDIM @a:k@n 9 2; CMS.INITBYDIM @b:k@n 9 2; CMS.INCRBY @a:k@n x 2; CMS.MERGE @b:k@n 1 @a:k@n",
+        "TDIGEST.CREATE @a:q@n; TDIGEST.ADD @a:q@n 1 @n; TDIGEST.MERGE @b:q@n 1 @a:q@n",
     ];
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(2, 6)];

@@ -23,6 +23,8 @@ public sealed class CopyDigestTests
         "ZADD k 1 a", "ZADD k 1 b", "ZADD k 0.1 a inf b", "ZADD k inf a 0.1 b",
         "XADD k 1 f v", "XADD k 2 f v", "XADD k 1 g v", "XADD k 1 f w", "XADD k 1 f v;XDEL k 1", "XADD k 1 f v;XSETID k 2", "XADD k 1 f v;XADD k 2 g 1 h 2;XADD k 3 f 3;XDEL k 1",
         Group, $"{Group};XGROUP SETID k g 1", Pending, $"{Pending};XCLAIM k g other 0 1",
+        "JSON.SET k $ [1]", "JSON.SET k $ [2]", "JSON.SET j $ [1]", "JSON.SET k $ [1];EXPIRE k 100", "BF.ADD k a", "BF.ADD k b", "CF.ADD k a", "CF.ADD k b",
+        "CMS.INITBYDIM k 9 2", "CMS.INITBYDIM k 9 2;CMS.INCRBY k a 1", "TOPK.RESERVE k 1", "TOPK.RESERVE k 2", "TDIGEST.CREATE k", "TDIGEST.CREATE k;TDIGEST.ADD k 1",
     ];
 
     [Fact]
@@ -36,7 +38,10 @@ public sealed class CopyDigestTests
     [InlineData("PFADD k a", "PFADD k a;PFCOUNT k")]
     [InlineData("ZADD k 0 a", $"{Unpacked};ZADD k -0 a")]
     [InlineData(Pending, $"{Pending};XREADGROUP GROUP g c STREAMS k 0;XREADGROUP GROUP g idle STREAMS k >")]
+    [InlineData("TDIGEST.CREATE k;TDIGEST.ADD k 1 2 4", "TDIGEST.CREATE k;TDIGEST.ADD k 1 3 4")]
+    [InlineData("TOPK.RESERVE k 1;TOPK.ADD k a", "TOPK.RESERVE k 1;TOPK.ADD k b")]
     [InlineData("PING", "SET k a PX 5")]
+    [InlineData("PING", "BF.ADD k a;PEXPIRE k 5")]
     [InlineData("PING", "HSET k a 1;HPEXPIRE k 5 FIELDS 1 a")]
     [InlineData("HSET k b 2", "HSET k a 1 b 2;HPEXPIRE k 5 FIELDS 1 a")]
     public void What_may_differ_on_a_replica_does_not_count(string one, string other) => Assert.Equal(Digest(one), Digest(other));
@@ -52,7 +57,8 @@ public sealed class CopyDigestTests
         using var snapshot = node.Store.TryBeginSnapshot(false)!;
         Assert.True(new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, Replication: null)).Continue(1 << 20));
         var digests = new SlotDigests();
-        var reader = new RdbReader(new DigestSink(digests, slots ?? SlotSet.All, expiredAtMs: node.NowMs + 10));
+        using var sink = new DigestSink(digests, slots ?? SlotSet.All, expiredAtMs: node.NowMs + 10);
+        var reader = new RdbReader(sink);
         reader.Feed(file.ToArray());
         reader.Complete();
         return (digests.Text, digests.Keys);

@@ -47,6 +47,13 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         digest.Mix(MemoryMarshal.AsBytes(value.Centroids));
     }
 
+    /// <summary>Redis also combines centroids when it reads or saves them, which it does not replicate.</summary>
+    internal override void DigestReplicated(Entry entry, ref ValueDigest digest)
+    {
+        var value = new TDigestView(entry);
+        digest.Mix(MemoryMarshal.AsBytes<double>([value.Compression, value.Observations, value.Min, value.Max]));
+    }
+
     protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
     {
         var digest = new TDigestView(entry);

@@ -48,6 +48,13 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         }
     }
 
+    /// <summary>Each Redis draws its own random numbers for an addition, so only the parameters stay equal.</summary>
+    internal override void DigestReplicated(Entry entry, ref ValueDigest digest)
+    {
+        var list = new TopKView(entry);
+        digest.Mix(MemoryMarshal.AsBytes<double>([list.K, list.Width, list.Depth, list.Decay]));
+    }
+
     protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
     {
         var list = new TopKView(entry);

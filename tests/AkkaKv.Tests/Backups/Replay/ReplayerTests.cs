@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Samples;
 
@@ -12,7 +13,7 @@ public sealed class ReplayerTests : ReplayTest
     [Fact]
     public async Task The_result_of_every_command_arrives_by_log_and_by_base()
     {
-        foreach (var sample in ValueSamples.All.Concat(StreamSamples.All))
+        foreach (var sample in ValueSamples.All.Concat(StreamSamples.All).Concat(ModuleSamples.All))
         {
             Source.Do(["FLUSHALL", .. sample.Preparation]);
             Source.Call(sample.Request.Split(' '));
@@ -23,6 +24,28 @@ public sealed class ReplayerTests : ReplayTest
             await AdvanceAsync(Source.At());
             AssertTargetEqualsSource();
         }
+    }
+
+    [Fact]
+    public async Task Of_a_write_to_several_documents_only_the_selected_ones_arrive()
+    {
+        Replayer = CreateReplayer("[ac]"u8.ToArray());
+        await AdvanceAsync(Source.At());
+        Source.Do("JSON.MSET a $ [1] b $ [2] c $ [3]", "JSON.MSET b $[0] 4 c $[0] 5");
+
+        await AdvanceAsync(Source.At());
+
+        AssertTargetEqualsSource(key => key[0] != 'b');
+    }
+
+    [Fact]
+    public void A_write_to_several_documents_becomes_one_for_each_slot()
+    {
+        var batch = new CommandBatch();
+        batch.Add(0, [.. "JSON.MSET a $ 1 b $ 2 {a}2 $ 3 a $ 4".Split(' ').Select(Encoding.ASCII.GetBytes)]);
+        Assert.Equal(
+            ["JSON.MSET a $ 1 {a}2 $ 3 a $ 4", "JSON.MSET b $ 2"],
+            Enumerable.Range(0, batch.Count).Select(index => string.Join(' ', Encoding.ASCII.GetString(batch.BytesOf(index)).Split("\r\n")[1..^1].Chunk(2).Select(word => word[1]))));
     }
 
     [Fact]
