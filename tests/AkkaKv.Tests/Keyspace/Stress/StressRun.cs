@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
@@ -13,7 +14,8 @@ internal sealed class StressRun : IDisposable
     private const int Databases = 3;
     private const long HorizonMs = 2000;
 
-    private static readonly DataType[] Types = Enum.GetValues<DataType>();
+    /// <summary>The types that have a plain collection as their model.</summary>
+    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Where(type => ValueTypes.Of(type) is not ModuleOperations)];
 
     private readonly Random _random;
     private readonly ValueChanges _changes;
