@@ -25,6 +25,17 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
+    public async Task A_node_has_the_built_in_modules()
+    {
+        await using var server = await AkkaKvServer.StartAsync();
+        await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString + ",allowAdmin=true");
+        var database = client.GetDatabase();
+        await database.ExecuteAsync("JSON.SET", "document", "$", """{"a":[1]}""");
+        Assert.Equal("[1]", (string?)await database.ExecuteAsync("JSON.GET", "document", "$.a[0]"));
+        Assert.Contains("module:name=bf,", await client.GetServers()[0].InfoRawAsync("modules"));
+    }
+
+    [Fact]
     public async Task Nodes_start_and_stop_side_by_side_each_with_its_own_data()
     {
         var servers = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => AkkaKvServer.StartAsync()));

@@ -12,9 +12,9 @@ public sealed class AccessDifferentialTests
 {
     private const int StepsPerSeed = 1500;
 
-    /// <summary>Commands of later versions, which this Redis does not show.</summary>
+    /// <summary>Commands of later versions and of modules, which this Redis does not show.</summary>
     private static readonly HashSet<string> LaterCommands =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => Version.Parse(row.Since) > new Version(7, 0, 15)).Select(row => row.FullName)];
+        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is not null || Version.Parse(row.Since) > new Version(7, 0, 15)).Select(row => row.FullName)];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
 
@@ -60,7 +60,7 @@ public sealed class AccessDifferentialTests
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
         HashSet<string> served = [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.IsServed).Select(row => row.FullName)];
-        foreach ((_, string category) in AclCategoryNames.All)
+        foreach ((_, string category) in AclCategoryNames.All.Where(pair => !AclCategoryNames.IsOfModule(pair.Category)))
         {
             Request request = Request.Of("ACL", "CAT", category);
             IEnumerable<string> expected = Read(connection.Execute([request])[0]).Items.Select(item => item.Text);

@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 public sealed class CommandTableDifferentialTests
 {
     /// <summary>What COMMAND DOCS says in words of our own, or not at all: texts are nobody's interface.</summary>
-    private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "subcommands"];
+    private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "module", "subcommands"];
 
     /// <summary>The arities that newer options have changed since Redis 7.0.</summary>
     private static readonly Dictionary<string, long> NewerArities = new()

@@ -13,7 +13,7 @@ internal static class PeerSyntax
     public static bool IsKnown(RedisVersion version, string[] request)
     {
         CommandRow? row = CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(request[0].ToLowerInvariant()));
-        return row is not null && !IsNewer(row.Since, version)
+        return row is { Module: null } && !IsNewer(row.Since, version)
             && !NewerTokens(row.Arguments, version).Intersect(request.Skip(1), StringComparer.OrdinalIgnoreCase).Any();
     }
 

@@ -26,7 +26,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("servers send them to each other", ["replconf", "client|routed"]),
         ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes"]),
         ("they write files, and the reply depends on a save that is still running", ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
-        ("there are no modules", ["module|load", "module|loadex", "module|unload"]),
+        ("no module can be loaded", ["module|load", "module|loadex", "module|unload"]),
         ("its lines have times and addresses", ["monitor"]),
         ("it tells of failovers, which a single server does not have", ["client|maint_notifications"]),
         ("Redis 7.0 does not have them", [
@@ -67,7 +67,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         HashSet<string> listed = [.. NotDrawn.SelectMany(group => group.Rows)];
 
         Assert.Equal("", string.Join(' ', CommandTable.Default.RowsAndSubcommands
-            .Where(row => row.Handler is not null && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster"))
+            .Where(row => row.Handler is not null && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null))
             .Select(row => row.FullName)));
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
@@ -33,8 +34,10 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         await UpgradeSentinelsAsync();
         await UpgradeShardAsync(0);
+        await AssertDocumentStaysAtUpgradedShardAsync();
         await MoveSlotsBothWaysAsync();
         await UpgradeShardAsync(1);
+        Assert.Contains("name=ReJSON", (await RespConnection.OnceAsync(_routerPort, "INFO")).Text);
         await UpgradeRouterAsync();
         await AssertUpgradedClusterSurvivesAsync();
     }
@@ -113,6 +116,15 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             Assert.True(code == 0, output);
             await _clients.AssertProgressAsync($"the move of slots {slots}");
         }
+    }
+
+    private async Task AssertDocumentStaysAtUpgradedShardAsync()
+    {
+        var master = await MasterOfAsync(0);
+        await RespConnection.OnceAsync(master, "JSON.SET", "b", "$", "[1]");
+        var (code, output) = await TestProcess.RunAsync(TestProcess.Program, "cluster", "move", $"127.0.0.1:{await MasterOfAsync(1)}", $"{KeySlot.Of("b"u8)}");
+        Assert.True(code != 0 && output.Contains("upgrade the target", StringComparison.Ordinal), output);
+        Assert.Equal("[1]", (await RespConnection.OnceAsync(master, "JSON.GET", "b")).Text);
     }
 
     /// <summary>What the old processes wrote and what the new ones added must be enough for a failover in each shard.</summary>

@@ -71,6 +71,26 @@ public sealed class DialectTests
         }
     }
 
+    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    public async Task A_document_goes_to_no_replica_without_modules_by_the_stream_or_by_a_snapshot()
+    {
+        await using var master = await InProcessNode.StartAsync();
+        using var client = new RawConnection(master.Port);
+        string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
+        using var redis = new RealRedis(Peer.Redis88, follow);
+        Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
+
+        client.Ask("JSON.SET", "j", "$", "{}");
+        using var valkey = new RealRedis(Peer.Valkey, follow);
+
+        await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
+        await Eventually.TrueAsync("the end of the links", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
+        Assert.Equal(0, client.Ask("WAIT", "1", "1").Integer);
+        Assert.Contains("the key \"j\" has a type of the modules", AskForSnapshot(master.Port, redis.Port));
+        Assert.Contains("the key \"j\" has a type of the modules", AskForSnapshot(master.Port, valkey.Port, "version", "9.1.0"));
+        Assert.False(redis.HasEnded || valkey.HasEnded);
+    }
+
     [RequiresProgram(Peer.Redis88Server)]
     public async Task Another_server_on_the_announced_port_is_not_taken_for_the_replica()
     {

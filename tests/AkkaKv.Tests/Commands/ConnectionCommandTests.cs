@@ -68,7 +68,8 @@ public sealed class ConnectionCommandTests : IDisposable
     public void HELLO_switches_the_protocol_and_describes_the_server()
     {
         Assert.Equal(
-            "[\"server\", \"redis\", \"version\", \"7.0.15\", \"proto\", (integer) 2, \"id\", (integer) 1, \"mode\", \"standalone\", \"role\", \"master\", \"modules\", []]",
+            "[\"server\", \"redis\", \"version\", \"7.0.15\", \"proto\", (integer) 2, \"id\", (integer) 1, \"mode\", \"standalone\", \"role\", \"master\", "
+                + $"\"modules\", {_node.Line("MODULE LIST")}]",
             _node.Line("HELLO"));
         RespValue greeting = _node.Do("HELLO", "3", "SETNAME", "me");
         Assert.Equal(RespKind.Map, greeting.Kind);

@@ -52,7 +52,6 @@ public sealed class ServerCommandTests : IDisposable
     [InlineData("ACL LIST", "[\"user default on nopass ~* &* +@all\"]")]
     [InlineData("ACL GETUSER x", "(nil)")]
     [InlineData("ACL CAT nope", "(error) ERR Unknown category 'nope'")]
-    [InlineData("MODULE LIST", "[]")]
     [InlineData("CLUSTER INFO", "(error) ERR This instance has cluster support disabled")]
     [InlineData("CLUSTER NODES", "(error) ERR This instance has cluster support disabled")]
     [InlineData("READONLY", "(error) ERR This instance has cluster support disabled")]

@@ -7,6 +7,9 @@ namespace AkkaKv.Tests.Replication;
 
 public sealed class ReplicaDialectTests
 {
+    private const string Known = "-ERR wrong number of arguments";
+    private const string Unknown = "-ERR unknown command";
+
     [Theory]
     [InlineData("psync2", Dialect.Redis70, Dialect.Redis74)]
     [InlineData("rdb-channel-repl", Dialect.Redis74, Dialect.Redis88)]
@@ -17,6 +20,26 @@ public sealed class ReplicaDialectTests
         Assert.Equal(oldest, ReplicaDialect.Guess(handshake, assumeNewest: false));
         Assert.Equal(newest, ReplicaDialect.Guess(handshake, assumeNewest: true));
     }
+
+    [Theory]
+    [InlineData("stream-state", Dialect.CurrentWithoutModules)]
+    [InlineData("stream-state module-types", Dialect.Current)]
+    [InlineData("stream-state observer", Dialect.Current)]
+    public void A_node_of_ours_gets_the_types_of_modules_only_if_it_says_that_it_has_them(string abilities, Dialect expected)
+    {
+        var handshake = new ReplicaHandshake();
+        foreach (var ability in abilities.Split(' '))
+            handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
+        Assert.Equal(expected, ReplicaDialect.Of(handshake));
+    }
+
+    [Theory]
+    [InlineData(Known, Known, Known, Dialect.Redis88WithModules)]
+    [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", Dialect.Redis74WithModules)]
+    [InlineData(Known, Known, Unknown, Dialect.Redis88)]
+    [InlineData(Known, Unknown, Known, Dialect.Redis88)]
+    public void A_Redis_gets_them_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
+        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", json, bloom }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]

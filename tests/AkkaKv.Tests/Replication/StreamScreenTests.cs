@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Table;
 using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Persistence.Rdb;
 
@@ -19,6 +20,13 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Redis88, "FUNCTION LOAD REPLACE key\nserver.register_function()", ValueFeature.ValkeyLibrary)]
     [InlineData(Dialect.Valkey9, "XIDMPRECORD key p i 1-1", ValueFeature.StreamState)]
     [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0019payload", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.CurrentWithoutModules, "JSON.SET key $ 1", ValueFeature.ModuleType)]
+    [InlineData(Dialect.CurrentWithoutModules, "RESTORE key 0 \u0007payload", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis88, "bf.add key x", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis70, "TDIGEST.CREATE key", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0007payload", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis70WithModules, "HPERSIST key FIELDS 1 f", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.Redis74WithModules, "JSON.SET key $ [1] NX FPHA FP16", ValueFeature.None)]
     [InlineData(Dialect.Redis70, "hsetex key KEEPTTL FIELDS 1 f 1", ValueFeature.None)]
     [InlineData(Dialect.Redis70, "SET key v ifeq w", ValueFeature.None)]
     [InlineData(Dialect.Redis70, "RESTORE key 0 \0value\u000e\0checksum", ValueFeature.None)]
@@ -54,11 +62,21 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Valkey9, "SET k v IFEQ IFNE")]
     [InlineData(Dialect.Valkey9, "HSETEX h FIELDS 2 a 1 b 2")]
     [InlineData(Dialect.Redis88, "HSETEX h FIELDS 1 NX XX")]
+    [InlineData(Dialect.CurrentWithoutModules, "XNACK key g FAIL IDS 1 1-1")]
+    [InlineData(Dialect.CurrentWithoutModules, "DELIFEQ JSON.SET v")]
+    [InlineData(Dialect.Redis74WithModules, "JSON.SET FPHA FPHA 1 NX")]
+    [InlineData(Dialect.Redis88WithModules, "JSON.SET key $ [1] FPHA FP16")]
+    [InlineData(Dialect.Redis88WithModules, "RESTORE key 0 \u0007value\n\0checksum")]
     public void What_the_replica_understands_passes(Dialect dialect, string command)
     {
         var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
         Assert.Equal(stream.Length, new StreamScreen(dialect).Pass(stream));
     }
+
+    [Fact]
+    public void No_write_of_a_module_reaches_a_replica_without_modules() => Assert.All(
+        CommandTable.Default.Rows.Where(row => row.Module is not null && row.Has(CommandFlags.Write)),
+        row => Assert.Equal(0, new StreamScreen(Dialect.CurrentWithoutModules).Pass(Encoding.ASCII.GetBytes(Encode(row.Name, "key")))));
 
     private static string Encode(params string[] words) => $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"));
 }

@@ -29,7 +29,7 @@ internal sealed class ServerStories(ArgumentPool pool, SessionOptions options)
     private static readonly string[] RefusedWithShards = ["REPLICAOF NO ONE", "SLAVEOF NO ONE", "FAILOVER ABORT", "SHUTDOWN ABORT", "PSYNC ? -1", "SYNC"];
 
     private static readonly CommandRow[] RowsWithArguments =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2) && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
+        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2) && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {

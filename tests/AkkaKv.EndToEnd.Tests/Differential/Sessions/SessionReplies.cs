@@ -27,11 +27,11 @@ internal static class SessionReplies
 
         return (char)reply.Bytes[0] + line switch
         {
-            _ when ServerStories.Reports.Contains(line) || request.Name == "DUMP" => value.IsNull ? "null" : "",
+            _ when ServerStories.Reports.Contains(line) || request.Name == "DUMP" || line == "MODULE LIST" => value.IsNull ? "null" : "",
             "CLIENT ID" or "CLIENT GETREDIR" => ids.NameOf(value.Integer),
             "CLIENT TRACKINGINFO" => $"{value[1]} {ids.NameOf(value[3].Integer)} {Sorted(value[5])}",
             "UNSUBSCRIBE" or "PUNSUBSCRIBE" or "SUNSUBSCRIBE" when value.Items.Count == 3 => $"{value[0]} {value[1].IsNull} {value[2]}",
-            _ when request.Name == "HELLO" => string.Join(' ', value.Items.Chunk(2).Where(pair => pair[0].Text is not ("id" or "version")).Select(pair => $"{pair[0]}={pair[^1]}")),
+            _ when request.Name == "HELLO" => string.Join(' ', value.Items.Chunk(2).Where(pair => pair[0].Text is not ("id" or "version" or "modules")).Select(pair => $"{pair[0]}={pair[^1]}")),
             _ when line == "CLIENT INFO" || line.StartsWith("CLIENT LIST", StringComparison.Ordinal) => Clients(value.Text, ids),
             _ when request.Name == "PUBSUB" && line.Contains("CHANNELS", StringComparison.Ordinal) => Sorted(value),
             _ => reply.Text,
