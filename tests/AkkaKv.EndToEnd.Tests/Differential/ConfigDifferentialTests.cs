@@ -23,6 +23,10 @@ public sealed class ConfigDifferentialTests
     {
         using TestNode node = new();
         HashSet<string> listed = ["quorum-nodes", "quorum-reply-timeout", "redis-version", "repl-assume-newest-redis"];
+
+        // These Redis servers lack the module that has them.
+        listed.UnionWith([
+            "bf-error-rate", "bf-expansion-factor", "bf-initial-size", "cf-bucket-size", "cf-expansion-factor", "cf-initial-size", "cf-max-expansions", "cf-max-iterations"]);
         HashSet<string> hidden = [];
         string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
         foreach (Peer peer in (Peer[])[Peer.Redis70, Peer.Redis88, Peer.Valkey])

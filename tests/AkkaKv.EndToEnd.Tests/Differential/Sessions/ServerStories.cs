@@ -13,7 +13,7 @@ internal sealed class ServerStories(ArgumentPool pool, SessionOptions options)
         "ACL CAT", "ACL GENPASS", "ACL LOG", "ACL LIST", "MEMORY DOCTOR", "MEMORY STATS", "MEMORY MALLOC-STATS", "MEMORY USAGE {a}n0", "MEMORY USAGE {b}n0",
         "SLOWLOG GET", "SLOWLOG LEN", "LATENCY DOCTOR", "LATENCY HISTOGRAM get", "FUNCTION STATS", "FUNCTION DUMP", "FUNCTION LIST", "CLIENT LIST",
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
-        .. CommandTable.Default.RowsAndSubcommands.Where(row => row is { Name: "help", Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "hotkeys") }).Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
+        .. CommandTable.Default.RowsAndSubcommands.Where(row => row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "hotkeys") }).Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
     private static readonly string[] Orders =
