@@ -1,6 +1,5 @@
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Json.Paths;
-using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Json;
 
@@ -41,8 +40,8 @@ public sealed class JsonLimitTests : JsonNodeTest
     [Fact]
     public void A_large_document_allows_as_many_matches_as_it_has_values()
     {
-        Given($"[{Repeated("0", 200_000, ",")},1]");
-        Assert.Equal("(integer) 200000", Ask("JSON.DEL", "j", "$..[?@==0]"));
+        Given($"[{Repeated("0", 130_000, ",")},1]");
+        Assert.Equal("(integer) 130000", Ask("JSON.DEL", "j", "$..[?@==0]"));
         Assert.Equal("[1]", Document);
     }
 
@@ -51,20 +50,19 @@ public sealed class JsonLimitTests : JsonNodeTest
     {
         Given($"[`{new string('a', 100_000)}b`]");
         Assert.Equal("[]", Get("$[?@=~'^(a+)+$']"));
-        Assert.Equal("ERR the regular expression is too large", Get("$[?@=~'((a|b){40}){40}']"));
-        Assert.Equal("ERR the regular expression is too large", Get($"$[?@=~'{new string('a', JsonPathLimits.PatternSizeMax + 1)}']"));
-        Assert.StartsWith(TooManySteps, Get("$[?@=~'a.{900}c']"));
+        Assert.StartsWith(TooManySteps, Get("$[?@=~'(a{1,20}){20}c']"));
+        Assert.Equal("ERR the regular expression is too large", Get("$[?@=~'((a|b){100}){100}']"));
+        Assert.Equal("ERR the regular expression is too large", Get($"$[?@=~'{new string('a', JsonPathLimits.PatternLengthMax + 1)}']"));
     }
 
     [Fact]
     public void A_master_is_not_held_to_the_limits_of_work()
     {
-        Given(Nested(50));
-        string[] request = ["JSON.CLEAR", "j", "$..*..*..*..*"];
-        Assert.StartsWith("(error) ERR the path has too many matches", Ask(request));
-        TestClient master = ConnectMaster();
-        master.DoMany(request);
-        Assert.Equal(Nested(5), Document);
+        Given($"[`{new string('a', 100_000)}b`,1]");
+        string[] request = ["JSON.DEL", "j", "$[?@=~'c{30000}|b']"];
+        AssertRefused("ERR the regular expression is too large", request);
+        ConnectMaster().DoMany(request);
+        Assert.Equal("[1]", Document);
     }
 
     [Fact]

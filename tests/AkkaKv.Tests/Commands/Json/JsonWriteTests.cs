@@ -132,6 +132,15 @@ public sealed class JsonWriteTests : JsonNodeTest
     }
 
     [Fact]
+    public void A_pop_is_propagated_without_the_format_of_its_reply()
+    {
+        Given("[1,2]");
+        Line("HELLO 3");
+        Assert.Equal("[(integer) 2]", Line("JSON.ARRPOP j FORMAT EXPAND1 $"));
+        Assert.Equal(["JSON.ARRPOP j $ -1"], Node.Propagated);
+    }
+
+    [Fact]
     public void A_write_aborts_the_transaction_that_watches_the_document()
     {
         Given("[1]");

@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
 /// <summary>One side of a comparison: a value of the document or a literal of the path.</summary>
@@ -67,8 +69,6 @@ internal sealed class FilterComparison(PathBudget budget)
     private readonly PatternCache _patterns = new(budget);
 
     public void Begin() => _patterns.Begin();
-
-    public void Trim() => _patterns.Trim();
 
     public bool Holds(PathNodeKind comparison, in FilterOperand left, in FilterOperand right) => budget.TrySpend(1) && comparison switch
     {

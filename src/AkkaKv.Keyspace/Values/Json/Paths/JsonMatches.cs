@@ -15,9 +15,9 @@ public sealed class JsonMatches
     /// <summary>An empty list.</summary>
     public JsonMatches()
     {
-        _inEditOrder = (first, second) => LocationOf(second).SequenceCompareTo(LocationOf(first)) is var order and not 0 ? order : first - second;
+        _inEditOrder = (first, second) => Compare(LocationOf(second), LocationOf(first)) is var order and not 0 ? order : first - second;
         _byParent = (first, second) =>
-            LocationOf(second)[..^1].SequenceCompareTo(LocationOf(first)[..^1]) is var order and not 0 ? order : LocationOf(first)[^1] - LocationOf(second)[^1];
+            Compare(LocationOf(second)[..^1], LocationOf(first)[..^1]) is var order and not 0 ? order : LocationOf(first)[^1] - LocationOf(second)[^1];
     }
 
     /// <summary>How many there are.</summary>
@@ -113,6 +113,12 @@ public sealed class JsonMatches
         {
             _positions[_positionCount++] = position;
         }
+    }
+
+    private static int Compare(ReadOnlySpan<int> first, ReadOnlySpan<int> second)
+    {
+        int common = first.CommonPrefixLength(second);
+        return common < first.Length && common < second.Length ? first[common] - second[common] : first.Length - second.Length;
     }
 
     private readonly record struct Match(JsonValue Value, int Start, int Depth);

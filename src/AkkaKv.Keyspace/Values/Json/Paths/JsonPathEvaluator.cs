@@ -72,7 +72,6 @@ public sealed class JsonPathEvaluator
     public void Trim()
     {
         Matches.Trim();
-        _comparison.Trim();
         if (_terms.Capacity > KeptTerms)
         {
             _terms.Clear();

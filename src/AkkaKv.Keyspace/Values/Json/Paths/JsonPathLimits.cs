@@ -12,8 +12,11 @@ public static class JsonPathLimits
     /// <summary>How deep filters nest. Each may walk the whole depth of the document on the stack.</summary>
     public const int FilterNestingMax = 4;
 
-    /// <summary>The length of a regular expression in bytes, and its size with counted repetitions written out.</summary>
-    public const int PatternSizeMax = 1024;
+    /// <summary>The length of a regular expression in bytes.</summary>
+    public const int PatternLengthMax = 16 * 1024;
+
+    /// <summary>The states of a regular expression: about its characters and operators, with counted repetitions written out.</summary>
+    public const int PatternStatesMax = 20_000;
 
     /// <summary>The steps that one command may take in any document. A step is a visit of a value or a comparison.</summary>
     public const long StepsBase = 1 << 24;

@@ -12,7 +12,7 @@ public enum JsonPathFailure
     /// <summary>It had more matches than the document's size allows.</summary>
     TooManyMatches,
 
-    /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternSizeMax"/>.</summary>
+    /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternLengthMax"/> or <see cref="JsonPathLimits.PatternStatesMax"/>.</summary>
     PatternTooLarge,
 }
 

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+
+/// <summary>The code points that a character, an escape or a class of a pattern stands for.</summary>
+internal sealed class CharacterSet
+{
+    // In the order of UnicodeCategory.
+    private const string CategoryNames = "LuLlLtLmLoMnMcMeNdNlNoZsZlZpCcCfCsCoPcPdPsPePiPfPoSmScSkSoCn";
+
+    // Pairs of the first and the last character of a range.
+    private static readonly (string Name, string Ranges)[] NamedClasses =
+    [
+        ("alnum", "09AZaz"), ("alpha", "AZaz"), ("ascii", "\0\x7F"), ("blank", "\t\t  "), ("cntrl", "\0\x1F\x7F\x7F"), ("digit", "09"), ("graph", "!~"),
+        ("lower", "az"), ("print", " ~"), ("punct", "!/:@[`{~"), ("space", "\t\r  "), ("upper", "AZ"), ("word", "09AZaz__"), ("xdigit", "09AFaf"),
+    ];
+
+    private readonly Predicate<Rune> _contains;
+    private readonly UInt128 _ascii;
+
+    /// <param name="contains">Its definition.</param>
+    /// <param name="steps">What asking that costs at most.</param>
+    public CharacterSet(Predicate<Rune> contains, int steps)
+    {
+        (_contains, Steps) = (contains, steps);
+        for (int code = 0; code < 128; code++)
+        {
+            _ascii |= contains(new Rune(code)) ? UInt128.One << code : 0;
+        }
+    }
+
+    /// <summary>What a test of a character beyond ASCII costs.</summary>
+    public int Steps { get; }
+
+    public static bool IsWord(Rune rune) => Rune.GetUnicodeCategory(rune)
+        is <= UnicodeCategory.LetterNumber or UnicodeCategory.ConnectorPunctuation;
+
+    /// <summary>A class such as <c>alpha</c>; null if there is none of that name.</summary>
+    public static Predicate<Rune>? OfName(string name) => Array.Find(NamedClasses, known => known.Name == name).Ranges is { } ranges
+        ? rune => IsInRanges(ranges, rune.Value)
+        : null;
+
+    /// <summary>A general category of Unicode such as <c>Lu</c>, or all that begin with one letter; null if there is none of that name.</summary>
+    public static Predicate<Rune>? OfCategory(string name)
+    {
+        int categories = 0;
+        for (int category = 0; name.Length > 0 && category < CategoryNames.Length / 2; category++)
+        {
+            categories |= CategoryNames.AsSpan(2 * category, 2).StartsWith(name) ? 1 << category : 0;
+        }
+
+        return categories == 0 ? null : rune => ((categories >> (int)Rune.GetUnicodeCategory(rune)) & 1) != 0;
+    }
+
+    public bool Contains(Rune rune) => rune.IsAscii ? ((ulong)(_ascii >> rune.Value) & 1) != 0 : _contains(rune);
+
+    private static bool IsInRanges(string ranges, int code)
+    {
+        for (int at = 0; at < ranges.Length; at += 2)
+        {
+            if (code >= ranges[at] && code <= ranges[at + 1])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Text;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+
+/// <summary>The regular expressions that filters have used last.</summary>
+/// <remarks>
+/// A pattern is charged for its compilation at its first use in a command, also if it is still there from an earlier one: the outcome of a command
+/// must not depend on what the server has done before.
+/// </remarks>
+internal sealed class PatternCache(PathBudget budget)
+{
+    private const int Capacity = 16;
+    private const int CompilationStepsPerByte = 256;
+
+    /// <summary>For patterns that another server has accepted. RedisJSON treats one that is about as large as invalid.</summary>
+    private const int ForeignStatesMax = 1 << 19;
+
+    // The most recently used one first.
+    private readonly List<Pattern> _patterns = [];
+    private readonly PatternMatcher _matcher = new(budget);
+
+    /// <summary>How many of the first patterns have been charged for.</summary>
+    private int _paid;
+
+    public void Begin() => _paid = 0;
+
+    /// <summary>Whether <paramref name="pattern"/> occurs in <paramref name="text"/>. As in RedisJSON, an invalid pattern occurs nowhere.</summary>
+    public bool IsMatch(ReadOnlySpan<byte> text, ReadOnlySpan<byte> pattern) => Find(pattern)?.States is { } states && _matcher.IsMatch(states, text);
+
+    private Pattern? Find(ReadOnlySpan<byte> source)
+    {
+        int index = 0;
+        while (index < _patterns.Count && !(_patterns[index].IsLimited == budget.IsLimited && source.SequenceEqual(_patterns[index].Source)))
+        {
+            index++;
+        }
+
+        bool isPaid = index < _paid;
+        if ((budget.IsLimited && source.Length > JsonPathLimits.PatternLengthMax && !budget.Fail(JsonPathFailure.PatternTooLarge))
+            || !budget.TrySpend(isPaid ? 1 + (source.Length / 16) : (long)source.Length * CompilationStepsPerByte))
+        {
+            return null;
+        }
+
+        Pattern? pattern = index < _patterns.Count ? _patterns[index] : Compile(source);
+        if (pattern is null)
+        {
+            return null;
+        }
+
+        if (index < _patterns.Count || index == Capacity)
+        {
+            _patterns.RemoveAt(Math.Min(index, Capacity - 1));
+        }
+
+        _patterns.Insert(0, pattern);
+        _paid = isPaid ? _paid : Math.Min(_paid + 1, Capacity);
+        return isPaid || budget.TrySpend(pattern.Size) ? pattern : null;
+    }
+
+    private Pattern? Compile(ReadOnlySpan<byte> source)
+    {
+        var compiler = new PatternCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : ForeignStatesMax);
+        PatternState[]? states = compiler.Compile();
+        if (compiler.IsTooLarge && budget.IsLimited)
+        {
+            budget.Fail(JsonPathFailure.PatternTooLarge);
+            return null;
+        }
+
+        return new Pattern(source.ToArray(), budget.IsLimited, states, compiler.Size);
+    }
+
+    private sealed record Pattern(byte[] Source, bool IsLimited, PatternState[]? States, long Size);
+}

@@ -1,0 +1,235 @@
+using System.Globalization;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+
+/// <summary>What a state of a pattern's automaton does. The kinds from TextStart on lead to the next state where they hold.</summary>
+internal enum StateKind : byte
+{
+    /// <summary>Takes a character of its set.</summary>
+    Character,
+
+    /// <summary>Leads to the next state and to the one at its distance.</summary>
+    Fork,
+
+    /// <summary>Leads to the state at its distance.</summary>
+    Jump,
+    TextStart,
+    TextEnd,
+    LineStart,
+    LineEnd,
+    WordBoundary,
+    NoWordBoundary,
+}
+
+/// <summary>A state of a pattern's automaton. Distances are relative, so a run of states can be copied. Passing the last state is a match.</summary>
+internal readonly record struct PatternState(StateKind Kind, int Distance = 0, CharacterSet? Set = null);
+
+/// <summary>
+/// Makes the automaton of a regular expression by Thompson's construction. The syntax is that of RedisJSON, which is Rust's: no backreferences and no
+/// lookaround. Only whether there is a match counts, so captures and laziness are read and have no effect.
+/// </summary>
+internal sealed class PatternCompiler(string pattern, int statesMax)
+{
+    private static readonly CharacterSet AnyCharacter = new(_ => true, 0);
+    private static readonly CharacterSet AnyButLineFeed = new(rune => rune.Value != '\n', 0);
+
+    private readonly PatternText _text = new(pattern);
+    private readonly List<PatternState> _states = [];
+    private long _removed;
+    private bool _isMultiline;
+    private bool _dotMatchesAll;
+    private bool _ignoresBlanks;
+
+    /// <summary>Whether the pattern was given up because it has more states than allowed.</summary>
+    public bool IsTooLarge { get; private set; }
+
+    /// <summary>How many states were written, also in vain.</summary>
+    public long Size => _states.Count + _removed;
+
+    /// <summary>Null if the pattern is invalid or too large.</summary>
+    public PatternState[]? Compile()
+    {
+        ReadAlternatives(depth: 0);
+        return _text.IsInvalid || !_text.Rest.IsEmpty || !HasRoomFor(0) ? null : [.. _states];
+    }
+
+    private bool HasRoomFor(long states)
+    {
+        if (Size + states > statesMax)
+        {
+            IsTooLarge = true;
+            _text.Fail();
+        }
+
+        return !IsTooLarge;
+    }
+
+    private void ReadAlternatives(int depth)
+    {
+        List<int> exits = [];
+        int start = _states.Count;
+        ReadSequence(depth);
+        while (_text.Accept("|"))
+        {
+            _states.Insert(start, new PatternState(StateKind.Fork, _states.Count - start + 2));
+            exits.Add(_states.Count);
+            _states.Add(default);
+            start = _states.Count;
+            ReadSequence(depth);
+        }
+
+        foreach (int exit in exits)
+        {
+            _states[exit] = new PatternState(StateKind.Jump, _states.Count - exit);
+        }
+    }
+
+    private void ReadSequence(int depth)
+    {
+        int? atom = null;
+        while (_text.Rest is [not ('|' or ')') and var next, ..])
+        {
+            if (_ignoresBlanks && (char.IsWhiteSpace(next) || next == '#'))
+            {
+                _text.Take(next != '#' ? 1 : _text.Rest.Contains('\n') ? _text.Rest.IndexOf('\n') : _text.Rest.Length);
+            }
+            else if (next is not ('*' or '+' or '?' or '{'))
+            {
+                atom = _states.Count;
+                ReadAtom(depth);
+            }
+            else if (atom is { } start && TryReadCount(out int least, out int? most))
+            {
+                _text.Accept("?");
+                Repeat(start, least, most);
+            }
+            else
+            {
+                _text.Fail();
+            }
+        }
+    }
+
+    private void ReadAtom(int depth)
+    {
+        if (_text.Accept("("))
+        {
+            ReadGroup(depth + 1);
+            return;
+        }
+
+        StateKind kind = _text.Accept("^") ? (_isMultiline ? StateKind.LineStart : StateKind.TextStart)
+            : _text.Accept("$") ? (_isMultiline ? StateKind.LineEnd : StateKind.TextEnd)
+            : _text.Accept(@"\A") ? StateKind.TextStart
+            : _text.Accept(@"\z") ? StateKind.TextEnd
+            : _text.Accept(@"\b") ? StateKind.WordBoundary
+            : _text.Accept(@"\B") ? StateKind.NoWordBoundary
+            : StateKind.Character;
+        CharacterSet? set = kind != StateKind.Character ? null : !_text.Accept(".") ? _text.ReadSet() : _dotMatchesAll ? AnyCharacter : AnyButLineFeed;
+        _states.Add(new PatternState(kind, Set: set));
+    }
+
+    private void ReadGroup(int depth)
+    {
+        (bool, bool, bool, bool) outer = (_text.IgnoresCase, _isMultiline, _dotMatchesAll, _ignoresBlanks);
+        if (depth > PatternText.NestingMax || _text.Accept("?<=") || _text.Accept("?<!"))
+        {
+            _text.Fail();
+        }
+        else if (_text.Accept("?P<") || _text.Accept("?<"))
+        {
+            _text.ReadUntil(">");
+        }
+        else if (_text.Accept("?") && !ReadFlags())
+        {
+            // Flags that stand alone hold to the end of the enclosing group.
+            return;
+        }
+
+        ReadAlternatives(depth);
+        (_text.IgnoresCase, _isMultiline, _dotMatchesAll, _ignoresBlanks) = outer;
+        if (!_text.Accept(")"))
+        {
+            _text.Fail();
+        }
+    }
+
+    /// <summary>Returns whether the group has a content behind its flags.</summary>
+    private bool ReadFlags()
+    {
+        for (bool isOn = true; ;)
+        {
+            switch (_text.ReadRune().Value)
+            {
+                case ':':
+                    return true;
+                case ')':
+                    return false;
+                case '-':
+                    isOn = false;
+                    break;
+                case 'i':
+                    _text.IgnoresCase = isOn;
+                    break;
+                case 'm':
+                    _isMultiline = isOn;
+                    break;
+                case 's':
+                    _dotMatchesAll = isOn;
+                    break;
+                case 'x':
+                    _ignoresBlanks = isOn;
+                    break;
+                case 'u' or 'U':
+                    break;
+                default:
+                    _text.Fail();
+                    return false;
+            }
+        }
+    }
+
+    /// <summary>Reads a quantifier; <paramref name="most"/> is null if it has no upper bound.</summary>
+    private bool TryReadCount(out int least, out int? most)
+    {
+        int sign = _text.ReadRune().Value;
+        (least, most) = (sign == '+' ? 1 : 0, sign == '?' ? 1 : null);
+        if (sign != '{')
+        {
+            return true;
+        }
+
+        string[] bounds = _text.ReadUntil("}").Split(',', 2, StringSplitOptions.TrimEntries);
+        most = int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out int upper) ? upper : null;
+        return int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out least) && (most >= least || bounds[^1].Length == 0);
+    }
+
+    /// <summary>Writes the states from <paramref name="start"/> on as often as they may occur.</summary>
+    private void Repeat(int start, int least, int? most)
+    {
+        List<PatternState> atom = _states[start..];
+        _states.RemoveRange(start, atom.Count);
+        _removed += atom.Count;
+        int optional = most - least ?? (least == 0 ? 1 : 0);
+        if (atom.Count == 0 || !HasRoomFor(((long)least * atom.Count) + (optional * (atom.Count + 1L))))
+        {
+            return;
+        }
+
+        for (int copy = 0; copy < least; copy++)
+        {
+            _states.AddRange(atom);
+        }
+
+        for (int left = optional; left > 0; left--)
+        {
+            _states.Add(new PatternState(StateKind.Fork, (left * (atom.Count + 1)) + (most is null ? 1 : 0)));
+            _states.AddRange(atom);
+        }
+
+        if (most is null)
+        {
+            _states.Add(new PatternState(StateKind.Fork, -atom.Count));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text;
+
+namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+
+/// <summary>
+/// Runs the automaton of a pattern over a text, in all its possible states at once. A character visits each state once at most, and each visit is charged
+/// to the budget.
+/// </summary>
+/// <remarks>
+/// The engines of .NET can only be stopped by the clock, which would let servers decide differently. Even the one without backtracking takes seconds for
+/// <c>(a{1,20}){20}b</c> in 600 characters.
+/// </remarks>
+internal sealed class PatternMatcher(PathBudget budget)
+{
+    private int[] _pending = [];
+    private int[] _waiting = [];
+
+    // For each state, the number of the last place in any text at which it was reached.
+    private long[] _reachedAt = [];
+    private long _place;
+    private int _pendingCount;
+
+    /// <summary>Whether the pattern occurs in <paramref name="text"/>, which is valid UTF-8. Also false if the budget has run out.</summary>
+    public bool IsMatch(PatternState[] states, ReadOnlySpan<byte> text)
+    {
+        if (_pending.Length <= states.Length)
+        {
+            (_pending, _waiting, _reachedAt) = (new int[2 * (states.Length + 1)], new int[2 * (states.Length + 1)], new long[2 * (states.Length + 1)]);
+        }
+
+        bool isAnchored = states is [{ Kind: StateKind.TextStart }, ..];
+        _place++;
+        _pendingCount = 0;
+        for (Rune? before = null; ;)
+        {
+            Rune.DecodeFromUtf8(text, out Rune rune, out int length);
+            Reach(0);
+            if (Spread(states, before, text.IsEmpty ? null : rune, out int waitingCount, out long steps))
+            {
+                return budget.TrySpend(steps);
+            }
+
+            _place++;
+            foreach (int state in _waiting.AsSpan(0, text.IsEmpty ? 0 : waitingCount))
+            {
+                CharacterSet set = states[state].Set!;
+                steps += rune.IsAscii ? 0 : set.Steps;
+                if (set.Contains(rune))
+                {
+                    Reach(state + 1);
+                }
+            }
+
+            if (!budget.TrySpend(steps) || text.IsEmpty || (isAnchored && _pendingCount == 0))
+            {
+                return false;
+            }
+
+            before = rune;
+            text = text[length..];
+        }
+    }
+
+    private static bool Holds(StateKind kind, Rune? before, Rune? after) => kind switch
+    {
+        StateKind.TextStart => before is null,
+        StateKind.TextEnd => after is null,
+        StateKind.LineStart => before is null or { Value: '\n' },
+        StateKind.LineEnd => after is null or { Value: '\n' },
+        _ => (IsWord(before) != IsWord(after)) == (kind == StateKind.WordBoundary),
+    };
+
+    private static bool IsWord(Rune? rune) => rune is { } character && CharacterSet.IsWord(character);
+
+    private void Reach(int state)
+    {
+        if (_reachedAt[state] != _place)
+        {
+            _reachedAt[state] = _place;
+            _pending[_pendingCount++] = state;
+        }
+    }
+
+    /// <summary>Follows the pending states to those that wait for a character. True: one leads to the end.</summary>
+    private bool Spread(PatternState[] states, Rune? before, Rune? after, out int waitingCount, out long steps)
+    {
+        for ((waitingCount, steps) = (0, 1); _pendingCount > 0; steps++)
+        {
+            int at = _pending[--_pendingCount];
+            if (at == states.Length)
+            {
+                return true;
+            }
+
+            PatternState state = states[at];
+            if (state.Kind == StateKind.Character)
+            {
+                _waiting[waitingCount++] = at;
+                continue;
+            }
+
+            if (state.Kind is StateKind.Fork or StateKind.Jump)
+            {
+                Reach(at + state.Distance);
+            }
+
+            if (state.Kind == StateKind.Fork || (state.Kind != StateKind.Jump && Holds(state.Kind, before, after)))
+            {
+                Reach(at + 1);
+            }
+        }
+
+        return false;
+    }
+}
