@@ -21,6 +21,7 @@ internal static class FuzzTargets
         (AccessTarget.TargetName, () => new AccessTarget()),
         (JsonTextTarget.TargetName, () => new JsonTextTarget()),
         (LuaTarget.TargetName, () => new LuaTarget()),
+        (JsonPathTarget.TargetName, () => new JsonPathTarget()),
     ];
 
     /// <summary>Their names.</summary>
