@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Json.Paths;
 
@@ -23,34 +24,44 @@ public sealed class JsonLimitTests : JsonNodeTest
     }
 
     [Fact]
-    public void A_path_with_too_many_matches_or_steps_is_given_up()
+    public void A_path_with_too_many_matches_is_given_up()
     {
         Given(Nested(JsonLimits.DepthMax));
         AssertRefused("ERR the path has too many matches", "JSON.DEL", "j", "$..*..*..*..*..*");
-        AssertRefused(TooManySteps, "JSON.MGET", "none", "j", "$..[?$..[?$..[?$..x]]]");
+        AssertRefused("ERR the path has too many matches", "JSON.MGET", "none", "j", "$..*..*..*..*..*");
     }
 
-    [Fact]
-    public void Searches_in_short_arrays_count_by_their_length()
+    [Theory]
+    [InlineData("$..*", JsonPathFailure.None)]
+    [InlineData("$..[?@==0||@==1]", JsonPathFailure.None)]
+    [InlineData("$..[?$..x]", JsonPathFailure.TooManySteps)]
+    [InlineData("$[?$[-1]]", JsonPathFailure.TooManySteps)]
+    public void Beyond_the_base_a_document_allows_steps_in_proportion_to_its_size(string text, JsonPathFailure failure)
     {
-        Given($"[{Repeated("0", 4000, ",")}]");
-        AssertRefused(TooManySteps, "JSON.GET", "j", "$[?$[?$[-1]==1]]");
+        Given($"[{Repeated("0", 1000, ",")}]");
+        var (path, evaluator) = (new JsonPath(), new JsonPathEvaluator());
+        Assert.True(path.TryParse(Encoding.UTF8.GetBytes(text)));
+        evaluator.Begin(Node.Store[0].ReadJson(Node.Store[0].Find("j"u8)));
+        Assert.True(evaluator.TrySpend(JsonPathLimits.StepsBase));
+        Assert.Equal(failure == JsonPathFailure.None, evaluator.TrySelect(path, withLocations: true));
+        Assert.Equal(failure, evaluator.Failure);
     }
 
     [Fact]
     public void A_large_document_allows_as_many_matches_as_it_has_values()
     {
-        Given($"[{Repeated("0", 130_000, ",")},1]");
-        Assert.Equal("(integer) 130000", Ask("JSON.DEL", "j", "$..[?@==0]"));
-        Assert.Equal("[1]", Document);
+        Given($"{new string('[', 40)}{Repeated("0", 25_000, ",")}{new string(']', 40)}");
+        Assert.Equal("(integer) 25000", Ask("JSON.DEL", "j", $"${Repeated(".*", 40)}"));
+        Assert.Equal(Nested(40), Document);
     }
 
     [Fact]
     public void A_regular_expression_does_not_backtrack_and_is_limited()
     {
-        Given($"[`{new string('a', 100_000)}b`]");
+        Given($"[`{new string('a', 1000)}b`,`{Repeated("\u00c3\u00a9", 10_000)}`]");
         Assert.Equal("[]", Get("$[?@=~'^(a+)+$']"));
-        Assert.StartsWith(TooManySteps, Get("$[?@=~'(a{1,20}){20}c']"));
+        Assert.Equal("[]", Get("$[?@=~'(a{1,20}){20}c']"));
+        Assert.StartsWith(TooManySteps, Get($"$[?@=~'[^\\\\w{new string('x', 2000)}]']"));
         Assert.Equal("ERR the regular expression is too large", Get("$[?@=~'((a|b){100}){100}']"));
         Assert.Equal("ERR the regular expression is too large", Get($"$[?@=~'{new string('a', JsonPathLimits.PatternLengthMax + 1)}']"));
     }
@@ -58,7 +69,7 @@ public sealed class JsonLimitTests : JsonNodeTest
     [Fact]
     public void A_master_is_not_held_to_the_limits_of_work()
     {
-        Given($"[`{new string('a', 100_000)}b`,1]");
+        Given($"[`{new string('a', 10)}b`,1]");
         string[] request = ["JSON.DEL", "j", "$[?@=~'c{30000}|b']"];
         AssertRefused("ERR the regular expression is too large", request);
         ConnectMaster().DoMany(request);

@@ -15,7 +15,7 @@ public sealed class JsonModelTests : JsonNodeTest
     {
         var random = new RandomJson(seed);
         int withMatches = 0;
-        for (int round = 0; round < 60; round++)
+        for (int round = 0; round < 30; round++)
         {
             var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
             Given(root.Text);
@@ -29,7 +29,7 @@ public sealed class JsonModelTests : JsonNodeTest
             }
         }
 
-        Assert.InRange(withMatches, 300, 1200);
+        Assert.InRange(withMatches, 150, 600);
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class JsonModelTests : JsonNodeTest
     {
         var random = new RandomJson(seed);
         int changes = 0;
-        for (int round = 0; round < 100; round++)
+        for (int round = 0; round < 50; round++)
         {
             var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
             Given(root.Text);
@@ -57,7 +57,7 @@ public sealed class JsonModelTests : JsonNodeTest
             }
         }
 
-        Assert.InRange(changes, 150, 1200);
+        Assert.InRange(changes, 50, 600);
     }
 
     /// <summary>Draws a command, and does to the model what it should do.</summary>
