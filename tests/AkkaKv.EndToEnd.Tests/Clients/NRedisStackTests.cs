@@ -7,7 +7,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>NRedisStack: what it adds for Redis itself, and what it hears when it asks for a module.</summary>
+/// <summary>NRedisStack: what it adds for Redis itself, and what it hears when it asks for a missing module. <see cref="ModuleClientTests"/> has the built-in ones.</summary>
 public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]
@@ -50,14 +50,12 @@ public abstract class NRedisStackTests(ISharedServer server)
     }
 
     [Fact]
-    public async Task A_command_of_a_module_is_named_as_unknown()
+    public async Task A_command_of_a_module_that_is_not_built_in_is_named_as_unknown()
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
-        RedisServerException json = await Assert.ThrowsAsync<RedisServerException>(() => database.JSON().SetAsync("nrs:json", "$", "{}"));
-        Assert.StartsWith("ERR unknown command 'JSON.SET', with args beginning with: 'nrs:json'", json.Message);
         RedisServerException search = await Assert.ThrowsAsync<RedisServerException>(() => database.FT().SearchAsync("index", new NRedisStack.Search.Query("*")));
-        Assert.StartsWith("ERR unknown command 'FT.SEARCH'", search.Message);
+        Assert.StartsWith("ERR unknown command 'FT.SEARCH', with args beginning with: 'index'", search.Message);
         Assert.True(await database.StringSetAsync("nrs:after", 1));
     }
 

@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
+using StackExchange.Redis;
+
+namespace AkkaKv.EndToEnd.Tests.Clients;
+
+/// <summary>Three libraries use every command for JSON documents, filters and sketches, in both protocols. A command that one of them leaves out fails its test.</summary>
+public abstract class ModuleClientTests(ISharedServer server)
+{
+    /// <summary>A Python with a current redis-py, under the name that tests/install-peers gives it.</summary>
+    private const string Python = "python-redis-7";
+
+    private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
+
+    [Theory]
+    [InlineData(RedisProtocol.Resp2)]
+    [InlineData(RedisProtocol.Resp3)]
+    public Task NRedisStack_uses_every_command(RedisProtocol protocol) => AssertUsesEveryCommandAsync(async () =>
+    {
+        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
+        Assert.Equal(protocol, connection.GetServers()[0].Protocol);
+        await new NRedisStackModules(connection.GetDatabase(), protocol).UseAllAsync();
+    });
+
+    [NodeTheory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Node_redis_uses_every_command(int resp) =>
+        AssertUsesEveryCommandAsync(() => NodeScripts.RunAsync("node-redis-modules.mjs", server.Port, $"node-redis-{resp}", resp));
+
+    [RequiresProgramTheory(Python)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Redis_py_uses_every_command(int resp) => AssertUsesEveryCommandAsync(async () =>
+    {
+        string script = Path.Combine(AppContext.BaseDirectory, "python-clients", "redis_py_modules.py");
+        (int code, string output) = await TestProcess.RunAsync(Python, script, $"{server.Port}", $"redis-py-{resp}", $"{resp}");
+        Assert.True(code == 0, output);
+        Assert.EndsWith("done", output);
+    });
+
+    /// <summary>The ports of the nodes that execute the commands of clients.</summary>
+    protected abstract Task<int[]> MasterPortsAsync();
+
+    private async Task AssertUsesEveryCommandAsync(Func<Task> use)
+    {
+        string[] listed = [.. (await server.CallAsync("COMMAND", "LIST")).Items.Select(name => name.Text.ToLowerInvariant())];
+        string[] commands = [.. listed.Where(name => Families.Any(name.StartsWith) && !listed.Any(other => other.StartsWith($"{name}|", StringComparison.Ordinal)))];
+        Assert.All(Families, family => Assert.Contains(commands, name => name.StartsWith(family, StringComparison.Ordinal)));
+
+        Dictionary<string, long> before = await CountSuccessfulCallsAsync();
+        await use();
+        Dictionary<string, long> after = await CountSuccessfulCallsAsync();
+
+        string[] unused = [.. commands.Where(name => after.GetValueOrDefault(name) == before.GetValueOrDefault(name))];
+        Assert.True(unused.Length == 0, $"no successful call of {string.Join(", ", unused)}");
+    }
+
+    private async Task<Dictionary<string, long>> CountSuccessfulCallsAsync()
+    {
+        Dictionary<string, long> counts = new(StringComparer.OrdinalIgnoreCase);
+        foreach (int port in await MasterPortsAsync())
+        {
+            string statistics = (await RespConnection.OnceAsync(port, "INFO", "commandstats")).Text;
+            foreach (Match line in Regex.Matches(statistics, @"cmdstat_(?<name>[^:]+):calls=(?<calls>\d+),.*failed_calls=(?<failed>\d+)"))
+            {
+                long Number(string group) => long.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture);
+                string name = line.Groups["name"].Value;
+                counts[name] = counts.GetValueOrDefault(name) + Number("calls") - Number("failed");
+            }
+        }
+        return counts;
+    }
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : ModuleClientTests(node)
+    {
+        protected override Task<int[]> MasterPortsAsync() => Task.FromResult<int[]>([node.Port]);
+    }
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : ModuleClientTests(shards)
+    {
+        protected override Task<int[]> MasterPortsAsync() => Task.WhenAll(Enumerable.Range(1, SharedShards.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
+    }
+}
