@@ -170,7 +170,8 @@ internal sealed record ClusterOptions
         };
         options = DrawRareEvents(options, random);
         options = PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
-        return PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
+        options = PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
+        return PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
     }
 
     public override string ToString() =>
@@ -201,6 +202,11 @@ internal sealed record ClusterOptions
 
     private static ClusterOptions DrawZones(ClusterOptions options, SimulationRandom random) =>
         random.Chance(options.Layout == Layout.FoundShards ? 0.4 : 0.1) ? options with { Zones = random.Pick("abc", "abc", "aabbcc", "aabbcc", "ab", "abcd") } : options;
+
+    private static ClusterOptions DrawModules(ClusterOptions options, SimulationRandom random) => !random.Chance(1.0 / 3) ? options : options with
+    {
+        Workload = options.Workload with { ModuleKinds = [.. Enum.GetValues<ModuleKind>().Where(_ => random.Chance(0.6))] },
+    };
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

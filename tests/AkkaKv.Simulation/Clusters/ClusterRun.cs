@@ -70,6 +70,8 @@ internal sealed class ClusterRun
             world.Trace.Note("checker", violation.Message);
         world.Counts["acknowledged writes"] = world.Workload.Acknowledged;
         world.Counts["writes with an unknown outcome"] = world.Workload.Unknown;
+        foreach (var (kind, count) in world.Workload.ModuleWrites)
+            world.Counts[$"writes of {kind}"] = count;
         world.Counts["events"] = world.Queue.Count;
         world.Counts["simulated seconds"] = world.Queue.NowMs / 1000;
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);

@@ -17,4 +17,8 @@ internal static class PinnedSeeds
 
     /// <summary>These never draw zones.</summary>
     public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013, 3030245, 5000135];
+
+    /// <summary>These never draw JSON documents, filters or sketches.</summary>
+    public static IReadOnlyList<ulong> WithoutModules { get; } =
+        [.. WithoutZones, 6000242, 6000285, 8000352, 8000377, 9000615, 10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15];
 }

@@ -9,16 +9,21 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 {
     private const long CachePauseMs = 300;
     private const long ProducerPauseMs = 200;
+    private const long ModulePauseMs = 150;
 
     private readonly WorkloadContext _context = new(options, target, network, queue, trace);
     private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
+    private readonly Dictionary<ModuleKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
 
     /// <summary>The writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
 
     /// <summary>The writes with an unknown outcome.</summary>
     public long Unknown => _context.Unknown;
+
+    /// <summary>The acknowledged writes that did not fail. The reference answers a wrong command with the same error, so only this shows that a type was used.</summary>
+    public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
 
     /// <summary>The true time of the last acknowledged write.</summary>
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
@@ -32,6 +37,12 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
         if (options.HasNewerCommands)
             new IdempotentProducer(_context, random.Fork()).Start(ProducerPauseMs);
+        foreach (var kind in options.ModuleKinds)
+        {
+            var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(), ModuleShapes.Of(kind)) { GroupLengthMax = 80 };
+            client.Wrote += () => _moduleWrites[kind]++;
+            client.Start(ModulePauseMs);
+        }
     }
 
     /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>

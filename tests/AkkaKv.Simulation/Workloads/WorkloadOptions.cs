@@ -38,10 +38,27 @@ internal enum WorkloadKind
     UndeclaredKeys,
 }
 
+/// <summary>The clients of the types that Redis has as modules. They are drawn apart from <see cref="WorkloadKind"/>, where a new member would change every seed's world.</summary>
+internal enum ModuleKind
+{
+    SmallJson,
+
+    /// <summary>Documents beyond 4 KB, which have another layout in memory.</summary>
+    LargeJson,
+    Bloom,
+    Cuckoo,
+    CountMin,
+    TopK,
+    TDigest,
+}
+
 /// <summary>Which clients a world has, and how busy they are.</summary>
 internal sealed record WorkloadOptions
 {
     public IReadOnlyList<WorkloadKind> Kinds { get; init; } = Enum.GetValues<WorkloadKind>();
+
+    /// <summary>Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
+    public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
 
     /// <summary>Roughly, of all clients together while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
@@ -71,6 +88,8 @@ internal sealed record WorkloadOptions
     public IEnumerable<string> Features =>
     [
         .. Kinds.Select(kind => kind.ToString()),
+        .. ModuleKinds.Select(kind => kind.ToString()),
+        .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],
@@ -96,5 +115,6 @@ internal sealed record WorkloadOptions
     }
 
     public override string ToString() =>
-        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}";
+        $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
+        + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "");
 }

@@ -29,7 +29,7 @@ internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
         "set" => [Request.Read("SMEMBERS", key)],
         "zset" => [Request.Read("ZRANGE", key, "0", "-1", "WITHSCORES")],
         "stream" => [Request.Read("XRANGE", key, "-", "+"), Request.Read("XPENDING", key, "group", "-", "+", "100000"), Request.Read("XINFO", "GROUPS", key)],
-        _ => [Request.Read("GET", key)],
+        var type => ModuleShapes.ReadsOf(type, key) ?? [Request.Read("GET", key)],
     };
 }
 

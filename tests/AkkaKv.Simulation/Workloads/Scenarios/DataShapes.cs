@@ -125,7 +125,7 @@ internal static class DataShapes
         new(["hash"], draw => Write("HSET", draw.Key, draw.Field, draw.Value)),
     ];
 
-    private static Request ChangeExpiry(WriteDraw draw) => draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
+    public static Request ChangeExpiry(WriteDraw draw) => draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
 
     private static DataShape Filled(DataShape shape, Func<WriteDraw, Request> fill) => shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
 

@@ -21,6 +21,9 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     /// <summary>A write is about to be sent.</summary>
     public event Action<Request>? Writing;
 
+    /// <summary>A write was acknowledged, and its reply is no error.</summary>
+    public event Action? Wrote;
+
     /// <summary>The most requests that a group gets.</summary>
     public int GroupLengthMax { get; init; } = 120;
 
@@ -82,6 +85,8 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     {
         _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != Outcome.Refused);
         group.Check(answers);
+        foreach (var _ in answers.Where(answer => answer is { Request.IsWrite: true, Outcome: Outcome.Executed, Reply.IsError: false }))
+            Wrote?.Invoke();
         next();
     });
 }

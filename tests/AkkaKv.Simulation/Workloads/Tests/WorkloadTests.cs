@@ -45,6 +45,15 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [InlineData("SpuriousEvent", "KeyspaceEvents", "events")]
     public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) => Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
 
+    /// <summary>Adding to a Bloom filter twice is the same as doing it once.</summary>
+    [Fact]
+    public void A_lost_or_doubled_write_is_noticed_in_documents_filters_and_sketches() => Assert.All(Enum.GetValues<ModuleKind>(), kind =>
+    {
+        var options = new WorkloadOptions { Kinds = [], ModuleKinds = [kind] };
+        Assert.Equal("keys", FirstViolation("LostWrite", options, keepsWrites: true)?.Checker);
+        Assert.Equal(kind == ModuleKind.Bloom ? null : "keys", FirstViolation("ExecutedTwice", options, keepsWrites: true)?.Checker);
+    });
+
     [Theory]
     [InlineData("ExecutedTwice")]
     [InlineData("FalseRefusal")]
@@ -62,9 +71,11 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         Assert.True(world.Queue.NowMs >= 30_000);
     }
 
-    private InvariantViolation? FirstViolation(string mistake, string kind, bool keepsWrites)
+    private InvariantViolation? FirstViolation(string mistake, string kind, bool keepsWrites) =>
+        FirstViolation(mistake, new WorkloadOptions { Kinds = [Enum.Parse<WorkloadKind>(kind)] }, keepsWrites);
+
+    private InvariantViolation? FirstViolation(string mistake, WorkloadOptions options, bool keepsWrites)
     {
-        var options = new WorkloadOptions { Kinds = [Enum.Parse<WorkloadKind>(kind)] };
         var violation = Enumerable.Range(1, 3).Select(seed =>
         {
             using var world = new LoneWorld((ulong)seed, options, Enum.Parse<ServerMistake>(mistake), keepsWrites);
