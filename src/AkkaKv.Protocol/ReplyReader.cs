@@ -8,8 +8,8 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class ReplyReader
 {
-    /// <summary>The deepest nesting that is accepted. Redis's own replies nest less than ten deep.</summary>
-    public const int DepthMax = 128;
+    /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
+    public const int DepthMax = 2048;
 
     private readonly Stack<Frame> _open = new();
 

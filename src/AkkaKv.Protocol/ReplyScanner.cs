@@ -6,8 +6,11 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class ReplyScanner
 {
-    // Replies still to come on each nesting level; the depth is bounded, so the array never grows.
-    private readonly long[] _left = new long[ReplyReader.DepthMax];
+    // Only JSON documents and the results of scripts nest deeper.
+    private const int UsualDepthMax = 16;
+
+    // Replies still to come on each nesting level.
+    private long[] _left = new long[UsualDepthMax];
     private int _depth;
     private long _payloadLeft;
     private bool _attributed;
@@ -75,14 +78,14 @@ public sealed class ReplyScanner
 
             if (header.ItemCount > 0)
             {
-                if (_depth == _left.Length)
+                if (_depth == _left.Length && !TryDeepen())
                 {
                     return ParseStatus.Error;
                 }
 
-                if (header.Type == '|' && !MakeRoomForAttribute())
+                if (header.Type == '|')
                 {
-                    return ParseStatus.Error;
+                    MakeRoomForAttribute();
                 }
 
                 _left[_depth++] = header.ItemCount;
@@ -96,8 +99,8 @@ public sealed class ReplyScanner
         }
     }
 
-    /// <summary>An attribute is not a reply but precedes one: the level it stands on gets one more to count. False when nested too deep.</summary>
-    private bool MakeRoomForAttribute()
+    /// <summary>An attribute is not a reply but precedes one: the level it stands on gets one more to count.</summary>
+    private void MakeRoomForAttribute()
     {
         if (_depth > 0)
         {
@@ -108,7 +111,11 @@ public sealed class ReplyScanner
             _left[_depth++] = 2;
             _attributed = true;
         }
+    }
 
+    private bool TryDeepen()
+    {
+        Array.Resize(ref _left, Math.Min(2 * _left.Length, ReplyReader.DepthMax));
         return _depth < _left.Length;
     }
 

@@ -95,9 +95,18 @@ public sealed class ReplyReaderTests
     [Fact]
     public void Endless_nesting_is_refused()
     {
-        byte[] bytes = Encoding.Latin1.GetBytes(string.Concat(Enumerable.Repeat("*1\r\n", 1000)));
+        byte[] bytes = Encoding.Latin1.GetBytes(string.Concat(Enumerable.Repeat("*1\r\n", ReplyReader.DepthMax + 1)));
         Assert.Equal("!", Read(bytes, [bytes.Length]));
         Assert.Equal("!", Scan(bytes, [bytes.Length]));
+    }
+
+    [Fact]
+    public void The_deepest_reply_of_a_script_in_a_transaction_is_passed_on()
+    {
+        byte[] bytes = Encoding.Latin1.GetBytes(string.Concat(Enumerable.Repeat("*1\r\n", 2001)) + ":1\r\n");
+        (int scanned, int read) = (0, 0);
+        Assert.Equal((ParseStatus.Ok, bytes.Length), (new ReplyScanner().Scan(bytes, ref scanned), scanned));
+        Assert.Equal((ParseStatus.Ok, bytes.Length), (new ReplyReader().Read(bytes, ref read, out _), read));
     }
 
     [Fact]
