@@ -17,6 +17,7 @@ internal static class JsonErrors
     public const string ExpectedArray = Expected + "array";
     public const string ExpectedObject = Expected + "object";
     public const string ExpectedString = Expected + "string";
+    public const string NoParent = "ERR a path leads into a value that is missing or not an object; nothing was set";
     public const string NotAtRoot = "ERR new objects must be created at the root";
     public const string NotDefinite = "Err wrong static path";
     public const string NoSuchElement = "ERR array index out of range";

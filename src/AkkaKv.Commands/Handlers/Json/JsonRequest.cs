@@ -119,7 +119,10 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Whether values that are <paramref name="depth"/> deep may stand at a location of <paramref name="level"/> positions.</summary>
     public bool HasDepthFor(int level, int depth) => level + depth <= JsonLimits.DepthMax || Fail(JsonErrors.TooDeep);
 
-    public bool HasRoomFor(JsonEditor editor, long textSize) => editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge);
+    public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);
+
+    /// <summary>A value that is copied to many matches can take far more memory than its request did.</summary>
+    public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocation.Allows(Context, textSize);
 
     /// <summary>Signals and announces that the document at an argument has changed.</summary>
     public void Changed(ReadOnlySpan<byte> name, int index = 1)

@@ -71,6 +71,12 @@ internal static class MultiSetCommand
                 return false;
             }
 
+            // Redis answers OK and leaves such a triplet out, so its stream may have one.
+            if (action == SetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
+            {
+                return request.Fail(JsonErrors.NoParent);
+            }
+
             foreach (int match in action == SetAction.None ? [] : request.Matches.OutermostInEditOrder())
             {
                 if (!SetPlan.TryKeep(request, request.Context.Database.ReadJson(entry), match))
@@ -81,6 +87,11 @@ internal static class MultiSetCommand
 
             actions[triplet] = (long)action;
             growth = Math.Min(growth + SetPlan.GrowthOf(request, action, values[triplet]), JsonLimits.TextSizeMax + 1);
+            if (action != SetAction.None && !request.HasMemoryFor(growth))
+            {
+                return false;
+            }
+
             request.Workspace.Positions.Add(request.Workspace.NamedLocations.Count);
         }
 

@@ -18,8 +18,8 @@ internal ref struct ReplyLimit(JsonRequest request)
 
     private readonly long BytesLeft => _bytesMax - (_request.Reply.Output.Length - _start);
 
-    /// <summary>Allows for one more document.</summary>
-    public void Add(Entry entry) => _bytesMax += _request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte;
+    /// <summary>Allows for one more document. A request can name one many times, so there is a limit for all.</summary>
+    public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
     /// <summary>Begins a text, which may take what is left.</summary>
     public readonly JsonWriter BeginText()

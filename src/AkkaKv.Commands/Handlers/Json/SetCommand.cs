@@ -105,9 +105,9 @@ internal static class SetCommand
         JsonMatches matches = request.Matches;
         ReadOnlySpan<int> order = matches.Count == 1 ? [0] : matches.OutermostInEditOrder();
 
-        // The old values are measured only where that decides.
+        // The old values are measured only where that may decide.
         long growth = order.Length * value.TextSize;
-        if (!editor.HasRoomFor(growth))
+        if (order.Length > 1 || !editor.HasRoomFor(growth))
         {
             foreach (int match in order)
             {

@@ -76,6 +76,29 @@ public sealed class JsonLimitTests : JsonNodeTest
         Assert.Equal("[1]", Document);
     }
 
+    [Theory]
+    [InlineData("JSON.SET")]
+    [InlineData("JSON.MSET")]
+    [InlineData("JSON.MERGE")]
+    [InlineData("JSON.ARRAPPEND")]
+    public void A_value_is_not_copied_to_more_matches_than_maxmemory_has_room_for(string command)
+    {
+        Given($"[{Repeated("[]", 1000, ",")}]");
+        Assert.Equal("OK", Line("CONFIG SET maxmemory 4mb"));
+        AssertRefused("OOM", command, "j", "$[*]", $"`{new string('a', 10_000)}`");
+        Assert.DoesNotContain("(error)", Ask(command, "j", "$[*]", "`a`"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_MSET_with_a_path_that_has_no_parent_sets_nothing_unless_the_master_sends_it()
+    {
+        Given("{`a`:1}");
+        string[] request = ["JSON.MSET", "j", "$.a", "5", "j", "$.x.y", "1"];
+        AssertRefused("ERR a path leads into a value that is missing", request);
+        ConnectMaster().DoMany(request);
+        Assert.Equal("{`a`:5}", Document);
+    }
+
     [Fact]
     public void A_short_request_cannot_cause_a_huge_reply()
     {
