@@ -182,6 +182,6 @@ internal static class CountMinCommands
             sources[index] = new WeightedSketch(entry, weight);
         }
 
-        return true;
+        return context.RequireMergeable((long)sources.Length * CountMinView.SizeOf(target.Width, target.Depth));
     }
 }

@@ -85,7 +85,7 @@ internal static class TDigestWriteCommands
         // A lookup that removes an expired key ends the command, so the entries found before it are never used stale.
         using var room = new Borrowed<Entry>(1 + (int)count);
         room.Span[0] = target;
-        int highest = 0;
+        (int highest, long bytes) = (0, 0);
         for (int index = 0; index < count; index++)
         {
             if (!TDigestReadCommands.TryFind(context, FirstSource + index, forWrite: false, out room.Span[1 + index]))
@@ -94,6 +94,7 @@ internal static class TDigestWriteCommands
             }
 
             highest = Math.Max(highest, new TDigestView(room.Span[1 + index]).Compression);
+            bytes += room.Span[1 + index].MemoryUsage;
         }
 
         bool keepsTarget = target.Exists && !overrides;
@@ -104,6 +105,7 @@ internal static class TDigestWriteCommands
         }
 
         if (context.Require(compression <= TDigestView.CompressionMax, "ERR T-Digest: allocation of destination digest failed"u8)
+            && context.RequireMergeable(bytes)
             && LargeAllocation.Allows(context, TDigestEditor.MergedSizeMax((int)compression, sources))
             && context.Require(TDigestEditor.Merge(context.Database, args[1], (int)compression, sources), Overflow))
         {

@@ -29,6 +29,15 @@ public sealed class SketchLimitTests : IDisposable
         Assert.InRange(_node.Do("MEMORY", "USAGE", "k").Integer, 8_000_000, 12_100_000);
     }
 
+    [Theory]
+    [InlineData("CMS.MERGE c 100000", " c")]
+    [InlineData("TDIGEST.MERGE d 100000", " d")]
+    public void A_merge_that_would_read_gigabytes_is_refused(string request, string source)
+    {
+        _node.Run("CMS.INITBYDIM c 2000 5", "TDIGEST.CREATE d COMPRESSION 1000", "TDIGEST.ADD d " + string.Join(' ', Enumerable.Range(0, 1000)));
+        _node.AssertRefused(request + string.Concat(Enumerable.Repeat(source, 100_000)), "ERR the sources of a merge may have at most 1 GB together");
+    }
+
     [Fact]
     public void Items_beyond_the_limit_of_a_list_are_refused_before_any_is_counted()
     {
