@@ -11,6 +11,7 @@ internal static class LargeAllocation
 
     /// <summary>
     /// Whether a value of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. Where keys are evicted they make room afterwards, so only the value itself must fit.
+    /// The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
     /// </summary>
     public static bool Fits(CommandContext context, long bytes, long addedBytes)
     {
@@ -20,7 +21,8 @@ internal static class LargeAllocation
             return true;
         }
 
-        long staying = settings.MaxMemoryPolicy.Order == EvictionOrder.None ? context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes : bytes;
+        bool countsOnlyValue = settings.MaxMemoryPolicy.Order != EvictionOrder.None || context.IsInTransaction || context.IsInScript;
+        long staying = countsOnlyValue ? bytes : context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes;
         return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
     }
 

@@ -11,6 +11,7 @@ namespace AkkaKv.Commands.Handlers.CountMinSketches;
 internal static class CountMinCommands
 {
     private const int FirstSource = 3;
+    private const int MergedMegabytesMax = 1024;
 
     /// <summary>CMS.INITBYDIM key width depth.</summary>
     public static void InitByDimensions(CommandContext context)
@@ -182,6 +183,6 @@ internal static class CountMinCommands
             sources[index] = new WeightedSketch(entry, weight);
         }
 
-        return context.RequireMergeable((long)sources.Length * CountMinView.SizeOf(target.Width, target.Depth));
+        return context.RequireMergeable((long)sources.Length * CountMinView.SizeOf(target.Width, target.Depth), MergedMegabytesMax);
     }
 }

@@ -5,9 +5,6 @@ namespace AkkaKv.Commands.Handlers.Sketches;
 /// <summary>What the commands on count-min sketches, top-k lists and t-digests check alike. A check that returns false has written the error.</summary>
 internal static class SketchChecks
 {
-    // A merge reads all of its sources while other clients wait, and a short request can name a large one many times.
-    private const long MergedBytesMax = 1L << 30;
-
     /// <summary>Writes <paramref name="error"/> unless the condition holds.</summary>
     public static bool Require(this CommandContext context, bool condition, ReadOnlySpan<byte> error)
     {
@@ -30,9 +27,17 @@ internal static class SketchChecks
         return condition;
     }
 
-    /// <summary>Whether a merge may read sources of so many bytes.</summary>
-    public static bool RequireMergeable(this CommandContext context, long bytes) =>
-        context.Require(bytes <= MergedBytesMax || context.IsReplicated, "ERR the sources of a merge may have at most 1 GB together"u8);
+    /// <summary>Whether a merge may read sources of so many bytes. Other clients wait meanwhile, and a short request can name a large source many times.</summary>
+    public static bool RequireMergeable(this CommandContext context, long bytes, int megabytesMax)
+    {
+        if (bytes <= megabytesMax * 1024L * 1024 || context.IsReplicated)
+        {
+            return true;
+        }
+
+        context.Reply.Error($"ERR the sources of a merge may have at most {megabytesMax} MB together");
+        return false;
+    }
 
     /// <summary>Finds the key at an argument. Unlike other types, a sketch must be created before it is used.</summary>
     public static bool TryFindSketch(this CommandContext context, int index, DataType type, bool forWrite, ReadOnlySpan<byte> missing, out Entry entry) =>

@@ -12,6 +12,7 @@ internal static class TDigestWriteCommands
 {
     private const int DefaultCompression = 100;
     private const int FirstSource = 3;
+    private const int MergedMegabytesMax = 128;
 
     private static ReadOnlySpan<byte> WrongKeyword => "ERR T-Digest: wrong keyword"u8;
 
@@ -105,7 +106,7 @@ internal static class TDigestWriteCommands
         }
 
         if (context.Require(compression <= TDigestView.CompressionMax, "ERR T-Digest: allocation of destination digest failed"u8)
-            && context.RequireMergeable(bytes)
+            && context.RequireMergeable(bytes, MergedMegabytesMax)
             && LargeAllocation.Allows(context, TDigestEditor.MergedSizeMax((int)compression, sources))
             && context.Require(TDigestEditor.Merge(context.Database, args[1], (int)compression, sources), Overflow))
         {

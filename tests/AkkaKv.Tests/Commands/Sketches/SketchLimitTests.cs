@@ -30,12 +30,19 @@ public sealed class SketchLimitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("CMS.MERGE c 100000", " c")]
-    [InlineData("TDIGEST.MERGE d 100000", " d")]
-    public void A_merge_that_would_read_gigabytes_is_refused(string request, string source)
+    [InlineData("CMS.MERGE c 30000", " c", 1024)]
+    [InlineData("TDIGEST.MERGE d 30000", " d", 128)]
+    public void A_merge_that_would_read_too_much_is_refused(string request, string source, int megabytes)
     {
         _node.Run("CMS.INITBYDIM c 2000 5", "TDIGEST.CREATE d COMPRESSION 1000", "TDIGEST.ADD d " + string.Join(' ', Enumerable.Range(0, 1000)));
-        _node.AssertRefused(request + string.Concat(Enumerable.Repeat(source, 100_000)), "ERR the sources of a merge may have at most 1 GB together");
+        _node.AssertRefused(request + string.Concat(Enumerable.Repeat(source, 30_000)), $"ERR the sources of a merge may have at most {megabytes} MB together");
+    }
+
+    [Fact]
+    public void A_transaction_is_not_cut_short_by_a_sketch_that_fits_maxmemory_by_itself()
+    {
+        _node.Run("CONFIG SET maxmemory 12mb", "CMS.INITBYDIM first 1000000 2", "MULTI", "SET a 1", "CMS.INITBYDIM second 1000000 2");
+        Assert.Equal("[OK, OK]", _node.Line("EXEC"));
     }
 
     [Fact]
