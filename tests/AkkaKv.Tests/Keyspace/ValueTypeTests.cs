@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
@@ -84,10 +85,13 @@ public sealed class ValueTypeTests : IDisposable
     {
         // The table of keys may gain or lose a bucket meanwhile.
         const int Bucket = 64;
+
+        // A page's header counts for no value if a key's block has begun the page, and other blocks may keep it when the key moves on.
+        const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;
         Fill(type, size);
-        Assert.InRange(Value.MemoryUsage - (Database.UsedMemory - before), -Bucket, Bucket);
+        Assert.InRange(Value.MemoryUsage - (Database.UsedMemory - before), -PageHeaders, Bucket);
         Run("DEL hello");
         Reclaim();
         Assert.InRange(Database.UsedMemory - before, 0, Bucket);
