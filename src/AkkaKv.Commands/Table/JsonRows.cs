@@ -145,7 +145,7 @@ internal static class JsonRows
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1, -1, 3)],
-            Routing = Route.Split(MergeBy.First),
+            Routing = Route.Split(MergeBy.First) with { FindMalformedKey = MultiSetCommand.FindMalformed },
             Summary = "Sets values in several documents at once.",
             Syntax = "triplet{key.key path value}+",
             Complexity = "O(K*(M+N))",

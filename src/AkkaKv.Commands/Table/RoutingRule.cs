@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Commands.Table;
 
 /// <summary>Where a router of several shards sends a command. With a single master, everything but <see cref="Router"/> goes to that master.</summary>
@@ -132,6 +134,9 @@ public enum RouterAction
     Internal,
 }
 
+/// <summary>Which of a request's keys, counted from 0, has arguments that any shard would refuse; -1 if none has.</summary>
+public delegate int MalformedKeyFinder(in Arguments request);
+
 /// <summary>What a router does with a command.</summary>
 /// <param name="To">Where it goes.</param>
 /// <param name="Merge">How several replies become one.</param>
@@ -142,6 +147,9 @@ public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
 
     /// <summary>Whether a command for several shards changes something there.</summary>
     public bool Changes { get; init; }
+
+    /// <summary>Is asked before a write is split. If it names a key, only that key's part is sent, so the client gets the error and no shard has changed.</summary>
+    public MalformedKeyFinder? FindMalformedKey { get; init; }
 
     /// <summary>Why it is refused.</summary>
     public string Reason { get; init; } = "";

@@ -108,6 +108,8 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
+        if (keyIndexes is null && request.Command.Rule.FindMalformedKey?.Invoke(arguments) is int malformed and >= 0)
+            keyIndexes = [malformed];
         var slots = keys.ConvertAll(key => KeySlot.Of(arguments[key.Position]));
         foreach (var group in (keyIndexes ?? Enumerable.Range(0, keys.Count)).GroupBy(index => Shards.OwnerOf(slots[index])))
         {

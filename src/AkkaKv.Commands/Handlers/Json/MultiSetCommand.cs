@@ -1,6 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
@@ -48,6 +49,23 @@ internal static class MultiSetCommand
         }
 
         context.Reply.Ok();
+    }
+
+    /// <summary>The first triplet whose path or value cannot be parsed; -1 if there is none.</summary>
+    public static int FindMalformed(in Arguments request)
+    {
+        JsonWorkspace workspace = JsonWorkspace.OfThread;
+        for (int triplet = 0; KeyOf(triplet) + 2 < request.Count; triplet++)
+        {
+            bool isWellFormed = workspace.Path.TryParse(request[KeyOf(triplet) + 1]) && workspace.Parser.TryParse(request[KeyOf(triplet) + 2], out _, out _);
+            workspace.Reset();
+            if (!isWellFormed)
+            {
+                return triplet;
+            }
+        }
+
+        return -1;
     }
 
     private static int KeyOf(int triplet) => 1 + (triplet * Width);

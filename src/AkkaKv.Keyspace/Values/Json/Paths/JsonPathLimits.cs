@@ -22,7 +22,7 @@ public static class JsonPathLimits
     public const long StepsBase = 1 << 24;
 
     /// <summary>The further steps for each byte of the document's text.</summary>
-    public const int StepsPerByte = 16;
+    public const int StepsPerByte = 4;
 
     /// <summary>The room for the matches of one path in any document, in cells. A match takes <see cref="MatchCells"/>, and one for each level of its location.</summary>
     public const long CellsBase = 1 << 20;
