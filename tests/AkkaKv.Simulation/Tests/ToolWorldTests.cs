@@ -1,5 +1,7 @@
 using AkkaKv.Simulation.Backups.Worlds;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Tests;
 
@@ -18,5 +20,15 @@ public sealed class ToolWorldTests
         Assert.Contains(job, outcome.Counts);
         if (isRepeated)
             Assert.Equal(outcome.Trace, ClusterRun.Run(seed).Trace);
+    }
+
+    [Fact]
+    public void A_restored_backup_has_the_documents_filters_and_sketches_of_its_source()
+    {
+        var outcome = ClusterRun.Run(15001998, TraceLevel.None);
+
+        Assert.True(outcome.Violation is null, outcome.Describe());
+        Assert.Contains("targets with equal data", outcome.Counts);
+        Assert.All(Enum.GetValues<ModuleKind>(), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
     }
 }
