@@ -38,4 +38,7 @@ public enum DataType : byte
 
     /// <summary>A t-digest, which estimates quantiles.</summary>
     TDigest = 11,
+
+    /// <summary>Named vectors that are searched by similarity.</summary>
+    VectorSet = 12,
 }

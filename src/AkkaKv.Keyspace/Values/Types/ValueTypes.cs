@@ -11,6 +11,7 @@ using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Strings;
 using AkkaKv.Keyspace.Values.TDigests;
 using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Keyspace.Values.VectorSets;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
@@ -32,6 +33,7 @@ public static class ValueTypes
         new CountMinOperations(),
         new TopKOperations(),
         new TDigestOperations(),
+        new VectorSetOperations(),
     ]);
 
     // Cast once, so that a command on a large value pays for no cast.

@@ -1,0 +1,49 @@
+using System.Diagnostics;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>The ways to a vector set in a database.</summary>
+public static unsafe class VectorSetAccess
+{
+    /// <summary>Reads the set of an entry: one of the database, or one that a snapshot hands out.</summary>
+    public static VectorSetView ReadVectorSet(this Entry entry)
+    {
+        Debug.Assert(entry.Type == DataType.VectorSet);
+        return new VectorSetView(VectorSetRoot.Of(entry.Block));
+    }
+
+    /// <summary>Changes the set of an entry of the database.</summary>
+    public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
+
+    /// <summary>Adds a key, which must not be there, with an empty set of a valid shape. The caller fills or removes it.</summary>
+    public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetShape shape)
+    {
+        var root = shape.IsValid ? VectorSetRoot.Empty(shape) : throw new ArgumentOutOfRangeException(nameof(shape));
+        return new VectorSetEditor(database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot))));
+    }
+
+    /// <summary>
+    /// Executes <c>VLOAD key element attributes record</c>, by which a set that is too large for RESTORE is moved. The first record creates the key.
+    /// False, and nothing changes, if the record is damaged or is not the next one for this set.
+    /// </summary>
+    /// <param name="database">The key's database.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="entry">The key's entry, which holds a vector set or does not exist.</param>
+    /// <param name="name">The element's name.</param>
+    /// <param name="attributes">Its attributes; empty if there are none.</param>
+    /// <param name="record">Its vector and links.</param>
+    public static bool TryLoadVector(
+        this Database database, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, ReadOnlySpan<byte> record)
+    {
+        var element = new ElementRecord(record);
+        if (!element.Shape.IsValid)
+            return false;
+        var empty = VectorSetRoot.Empty(element.Shape);
+        var root = entry.Exists ? VectorSetRoot.Of(entry.Block) : &empty;
+        if (!element.Fits(root) || new VectorSetView(root).TryFind(name, out _))
+            return false;
+        var editor = entry.Exists ? database.EditVectorSet(entry) : database.CreateVectorSet(key, element.Shape);
+        editor.Append(name, attributes, element);
+        return true;
+    }
+}

@@ -1,0 +1,162 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Sketches;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>Loads what <see cref="VectorSetSaver"/> describes, with its graph. Nothing is linked before all nodes are there, since links also name later nodes.</summary>
+internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks blocks, ModuleFields fields)
+{
+    // The most links that Redis accepts in a layer.
+    private const int SavedLinksMax = 4 * VectorSetShape.MMax;
+
+    // For each node in the order of the file: its id there, and where its layers start in _links.
+    private readonly List<ulong> _savedIds = [];
+    private readonly List<int> _starts = [];
+
+    // For each layer of each node: the count of links, then the sorted ids.
+    private readonly List<ulong> _links = [];
+
+    public static void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    {
+        var dimensions = TakeAtMost(fields, VectorSetShape.DimensionsMax);
+        var count = TakeAtMost(fields, int.MaxValue);
+        var settings = TakeAtMost(fields, int.MaxValue);
+        var parts = (SavedParts)TakeAtMost(fields, (int)(SavedParts.Projection | SavedParts.Attributes));
+        var isProjected = parts.HasFlag(SavedParts.Projection);
+
+        // The first releases saved no M.
+        var m = settings >> VectorSetSaver.MShift;
+        var shape = new VectorSetShape(
+            dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetShape.MDefault : m, isProjected ? TakeAtMost(fields, VectorSetShape.DimensionsMax) : 0);
+        Expect(shape.IsValid && isProjected == shape.ProjectedFrom > 0, "its dimensions, quantization or M are beyond the limits");
+        Expect(count > 0, "it has no elements");
+        if (isProjected)
+            CheckMatrix(shape, fields.TakeString());
+
+        var heap = database.Contents.Heap;
+        var before = heap.UsedBytes;
+        var root = VectorSetRoot.Empty(shape);
+        var blocks = new VectorSetBlocks(&root, heap);
+        try
+        {
+            var loader = new VectorSetLoader(&root, blocks, fields);
+            for (var index = 0; index < count; index++)
+                loader.LoadElement(parts.HasFlag(SavedParts.Attributes));
+            loader.Link();
+            root.Bytes = heap.UsedBytes - before;
+            database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot)));
+        }
+        catch when (!database.Find(key).Exists)
+        {
+            blocks.Free();
+            throw;
+        }
+    }
+
+    private static void CheckMatrix(VectorSetShape shape, ReadOnlySpan<byte> saved)
+    {
+        Expect(saved.Length == shape.ProjectedFrom * shape.Dimensions * sizeof(float), "its projection matrix has the wrong size");
+        using var matrix = new Borrowed<float>(shape.ProjectedFrom * shape.Dimensions);
+        Projection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
+        Expect(saved.SequenceEqual(MemoryMarshal.AsBytes(matrix.Span)), "its projection matrix is not the one that REDUCE uses");
+    }
+
+    private static int TakeAtMost(ModuleFields fields, int max) =>
+        fields.TakeNumber() is var number && number <= (ulong)max ? (int)number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
+
+    private static void Expect(bool condition, string problem)
+    {
+        if (!condition)
+            throw new InvalidDataException(problem);
+    }
+
+    private void LoadElement(bool hasAttributes)
+    {
+        var name = fields.TakeString();
+        var attributes = hasAttributes ? fields.TakeString() : default;
+        var vector = fields.TakeString();
+        Expect(name.Length <= EntryBlock.MaxLength && attributes.Length <= EntryBlock.MaxLength, "a name or an attribute is too long");
+        Expect(set->Graph.Format.Accepts(vector), "a vector is damaged");
+        Expect(!new VectorSetView(set).TryFind(name, out _), "an element is there twice");
+
+        var numbers = TakeAtMost(fields, int.MaxValue) - 3;
+        _savedIds.Add(fields.TakeNumber());
+        _starts.Add(_links.Count);
+        var levelAndVersion = TakeAtMost(fields, int.MaxValue);
+        var (level, version) = (levelAndVersion & byte.MaxValue, levelAndVersion >> VectorSetSaver.NodeVersionShift);
+        Expect(level <= GraphRoot.LevelMax && version <= VectorSetSaver.NodeVersion, "a node has an unknown level or version");
+        int baseRoom = 0, upperRoom = 0;
+        for (var layer = 0; layer <= level; layer++)
+        {
+            var count = TakeAtMost(fields, SavedLinksMax);
+            var room = TakeAtMost(fields, SavedLinksMax);
+            Expect(count <= room, "a node has more links than room for them");
+            ref var needed = ref layer == 0 ? ref baseRoom : ref upperRoom;
+            needed = Math.Max(needed, Math.Max(count, Math.Min(room, 2 * set->Graph.RoomIn(layer))));
+            _links.Add((ulong)count);
+            for (var index = 0; index < count; index++)
+                _links.Add(fields.TakeNumber());
+            CollectionsMarshal.AsSpan(_links)[^count..].Sort();
+
+            // The longest link is not needed: all distances are computed again.
+            if (version > 0)
+                fields.TakeNumber();
+            numbers -= 2 + version + count;
+        }
+
+        Expect(numbers == 0, "a node has the wrong count of numbers");
+        var scale = fields.TakeNumber();
+
+        // Redis leaves the range undefined where it has no meaning.
+        var range = set->Graph.Format.Quantization == Quantization.Q8 ? BitConverter.UInt32BitsToSingle((uint)(scale >> 32)) : 0;
+        var node = blocks.Graph.Allocate(level, baseRoom, upperRoom);
+        node->Scale = new VectorScale(BitConverter.UInt32BitsToSingle((uint)scale), range);
+        vector.CopyTo(set->Graph.VectorOf(node));
+        blocks.AddName(node, name, attributes);
+        blocks.Graph.Append(node);
+    }
+
+    private void Link()
+    {
+        var graph = &set->Graph;
+        var savedIds = CollectionsMarshal.AsSpan(_savedIds);
+
+        // Nodes get their ids in the order of the saved ones, which keeps the ids of a set that this server has saved.
+        var nodes = new Span<nint>(graph->Nodes, graph->Count);
+        savedIds.Sort(nodes);
+        var starts = new int[graph->Count];
+        for (var id = 0; id < graph->Count; id++)
+        {
+            Expect(savedIds[id] > (id == 0 ? 0 : savedIds[id - 1]), "two nodes have the same id, or one has none");
+            starts[id] = _starts[graph->Nodes[id]->Id];
+            graph->Nodes[id]->Id = id;
+        }
+
+        set->Insertions = (long)Math.Min(savedIds[^1], long.MaxValue / 2);
+        for (var id = 0; id < graph->Count; id++)
+        {
+            for (var layer = 0; layer <= graph->Nodes[id]->Level; layer++)
+            {
+                var previous = -1;
+                foreach (var savedId in SavedLinks(starts[id], layer))
+                {
+                    var other = savedId - 1 < (ulong)savedIds.Length && savedIds[(int)savedId - 1] == savedId ? (int)savedId - 1 : savedIds.BinarySearch(savedId);
+                    Expect(other > previous && other != id && graph->Nodes[other]->Level >= layer, "a link is there twice, or leads to no other node of its layer");
+                    Expect(SavedLinks(starts[other], layer).BinarySearch(savedIds[id]) >= 0, "a link goes only one way");
+                    if (other < id)
+                        graph->ConnectIfRoom(graph->Nodes[id], graph->Nodes[other], layer);
+                    previous = other;
+                }
+            }
+        }
+    }
+
+    private ReadOnlySpan<ulong> SavedLinks(int start, int layer)
+    {
+        for (; layer > 0; layer--)
+            start += 1 + (int)_links[start];
+        return CollectionsMarshal.AsSpan(_links).Slice(start + 1, (int)_links[start]);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>The operations of vector sets.</summary>
+internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset", 0), IStructureOperations
+{
+    // A set that takes more memory is moved an element at a time: RESTORE cannot carry every set, and holds up the target while it loads one.
+    private const long RestoredBytesMax = 16 * 1024 * 1024;
+
+    public override DataType Type => DataType.VectorSet;
+
+    public override bool HoldsNothing(Database database, Entry entry) => entry.ReadVectorSet().Count == 0;
+
+    public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields) => VectorSetLoader.Load(database, key, fields);
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    {
+        var before = heap.UsedBytes;
+        var isFreed = new VectorSetBlocks(VectorSetRoot.Of(entry), heap).FreeSome(ref budget);
+        VectorSetRoot.Of(entry)->Bytes += heap.UsedBytes - before;
+        return isFreed;
+    }
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        var before = heap.UsedBytes;
+        new VectorSetBlocks(VectorSetRoot.Of(copy), heap).CopyFrom(VectorSetRoot.Of(entry));
+        VectorSetRoot.Of(copy)->Bytes = heap.UsedBytes - before;
+    }
+
+    public long CostOf(EntryBlock entry) => VectorSetRoot.Of(entry)->Bytes;
+
+    public TableRoot* TableOf(EntryBlock entry) => null;
+
+    public TableRoot* MovableElementsOf(EntryBlock entry) => null;
+
+    /// <summary>Leaves out the graph and M's effect on it: Redis draws levels at random, so equal sets are linked differently.</summary>
+    internal override void Digest(Entry entry, ref ValueDigest digest)
+    {
+        var set = entry.ReadVectorSet();
+        var shape = set.Shape;
+        digest.Mix(MemoryMarshal.AsBytes<int>([shape.Dimensions, (int)shape.Quantization, shape.M, shape.ProjectedFrom]));
+        var graph = &VectorSetRoot.Of(entry.Block)->Graph;
+        for (var id = 0; id < graph->Count; id++)
+        {
+            var element = new VectorElement(graph, graph->Nodes[id]);
+            var part = default(ValueDigest);
+            part.Mix(element.Name);
+            part.Mix(element.Stored);
+            part.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<VectorScale>(&graph->Nodes[id]->Scale, 1)));
+            part.Mix(element.Attributes);
+            digest.Xor(part);
+        }
+    }
+
+    internal override void Rewrite(Entry entry, ICommandOutput output)
+    {
+        var root = VectorSetRoot.Of(entry.Block);
+        if (root->Bytes <= RestoredBytesMax)
+        {
+            output.Restore(entry);
+            return;
+        }
+
+        var commands = output.Commands;
+        Begin(commands, 2, "DEL"u8, entry);
+        var record = new byte[ElementRecord.BytesMax(root->Graph.Format)];
+        for (var id = 0; id < root->Graph.Count; id++)
+        {
+            var element = new VectorElement(&root->Graph, root->Graph.Nodes[id]);
+            Begin(commands, 5, "VLOAD"u8, entry);
+            commands.Argument(element.Name);
+            commands.Argument(element.Attributes);
+            commands.Argument(record.AsSpan(0, ElementRecord.Write(root, element.Node, record)));
+        }
+
+        if (entry.ExpireAtMs == Database.NoExpiry)
+            return;
+        Begin(commands, 3, "PEXPIREAT"u8, entry);
+        commands.Argument(entry.ExpireAtMs);
+    }
+
+    protected override void SaveFields(Entry entry, ModuleFieldWriter fields) => VectorSetSaver.Save(VectorSetRoot.Of(entry.Block), fields);
+
+    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, Entry entry)
+    {
+        commands.Begin(argumentCount);
+        commands.Argument(name);
+        commands.Argument(entry.Key);
+    }
+}

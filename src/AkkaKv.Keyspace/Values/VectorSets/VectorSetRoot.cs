@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>The value of a key that holds a vector set. Nothing points at it, so it may move.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct VectorSetRoot
+{
+    /// <summary>The vectors. The owner of a node is the block of its element.</summary>
+    public GraphRoot Graph;
+
+    /// <summary>The elements by name, all with the score 0: blocks whose key is the name and whose value is an <see cref="ElementParts"/>.</summary>
+    public TreeRoot Names;
+
+    /// <summary>Bytes of native memory that the set takes beside the root.</summary>
+    public long Bytes;
+
+    /// <summary>See <see cref="VectorSetView.Insertions"/>.</summary>
+    public long Insertions;
+
+    /// <summary>How many elements have attributes.</summary>
+    public int AttributeCount;
+
+    /// <summary>See <see cref="VectorSetShape.ProjectedFrom"/>.</summary>
+    public int ProjectedFrom;
+
+    public readonly VectorSetShape Shape => new(Graph.Format.Dimensions, Graph.Format.Quantization, Graph.M, ProjectedFrom);
+
+    public static VectorSetRoot* Of(EntryBlock entry) => (VectorSetRoot*)entry.ValueAddress;
+
+    public static VectorSetRoot Empty(VectorSetShape shape) => new()
+    {
+        Graph = new GraphRoot { Format = new VectorFormat(shape.Dimensions, shape.Quantization), M = shape.M },
+        ProjectedFrom = shape.ProjectedFrom,
+    };
+}
+
+/// <summary>What belongs to the name of an element.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal unsafe struct ElementParts
+{
+    public GraphNode* Node;
+
+    /// <summary>A block of its own; null for an element without attributes.</summary>
+    public byte* AttributesStart;
+
+    public int AttributesLength;
+
+    public byte AttributesSizeClass;
+
+    public readonly ReadOnlySpan<byte> Attributes => new(AttributesStart, AttributesLength);
+
+    public static ElementParts* Of(EntryBlock element) => (ElementParts*)element.ValueAddress;
+
+    public static ElementParts* Of(GraphNode* node) => Of(new EntryBlock(node->Owner));
+}

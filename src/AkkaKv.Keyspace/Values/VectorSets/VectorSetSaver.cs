@@ -1,0 +1,94 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Sketches;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>Which optional fields a saved vector set has.</summary>
+[Flags]
+internal enum SavedParts : ulong
+{
+    None = 0,
+    Projection = 1,
+    Attributes = 2,
+}
+
+/// <summary>
+/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedParts"/>, the projection, and the elements. An element is its name,
+/// attributes, vector and counted numbers: its id, its level, for each layer the count of links, the room for them, their ids and the longest of them, and its scale.
+/// </summary>
+internal static unsafe class VectorSetSaver
+{
+    /// <summary>M lies above the quantization's byte.</summary>
+    public const int MShift = 8;
+
+    /// <summary>The version of a node lies above its level. Version 0 lacks the longest links.</summary>
+    public const int NodeVersionShift = 24;
+
+    public const int NodeVersion = 1;
+
+    public static void Save(VectorSetRoot* set, ModuleFieldWriter fields)
+    {
+        var shape = set->Shape;
+        var graph = &set->Graph;
+        fields.Number((ulong)shape.Dimensions);
+        fields.Number((ulong)graph->Count);
+        fields.Number((ulong)shape.Quantization | ((ulong)shape.M << MShift));
+        fields.Number((ulong)((shape.ProjectedFrom > 0 ? SavedParts.Projection : SavedParts.None) | (set->AttributeCount > 0 ? SavedParts.Attributes : SavedParts.None)));
+        if (shape.ProjectedFrom > 0)
+        {
+            using var matrix = new Borrowed<float>(shape.ProjectedFrom * shape.Dimensions);
+            Projection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
+            fields.Number((ulong)shape.ProjectedFrom);
+            fields.String(MemoryMarshal.AsBytes(matrix.Span));
+        }
+
+        // Loading makes the first node of the highest level the entry.
+        if (graph->Entry != null)
+            SaveElement(set, graph->Entry, fields);
+        for (var id = 0; id < graph->Count; id++)
+        {
+            if (graph->Nodes[id] != graph->Entry)
+                SaveElement(set, graph->Nodes[id], fields);
+        }
+    }
+
+    private static void SaveElement(VectorSetRoot* set, GraphNode* node, ModuleFieldWriter fields)
+    {
+        var element = new VectorElement(&set->Graph, node);
+        fields.String(element.Name);
+        if (set->AttributeCount > 0)
+            fields.String(element.Attributes);
+        fields.String(element.Stored);
+
+        var numbers = 3;
+        for (var layer = 0; layer <= node->Level; layer++)
+            numbers += 3 + node->Links(layer).Count;
+        fields.Number((ulong)numbers);
+
+        // Redis's ids start at 1.
+        fields.Number((ulong)node->Id + 1);
+        fields.Number(node->Level | ((ulong)NodeVersion << NodeVersionShift));
+        for (var layer = 0; layer <= node->Level; layer++)
+            SaveLinks(node->Links(layer), fields);
+        fields.Number(Pair(node->Scale.Range, BitConverter.SingleToUInt32Bits(node->Scale.Norm)));
+    }
+
+    private static void SaveLinks(LinkList links, ModuleFieldWriter fields)
+    {
+        fields.Number((ulong)links.Count);
+        fields.Number((ulong)(links.Count + links.Free));
+        var longest = 0;
+        for (var index = 0; index < links.Count; index++)
+        {
+            fields.Number((ulong)links.Ids[index] + 1);
+            if (links.Distances[index] > links.Distances[longest])
+                longest = index;
+        }
+
+        fields.Number(links.Count == 0 ? 0 : Pair(links.Distances[longest], (uint)longest));
+    }
+
+    private static ulong Pair(float high, uint low) => ((ulong)BitConverter.SingleToUInt32Bits(high) << 32) | low;
+}

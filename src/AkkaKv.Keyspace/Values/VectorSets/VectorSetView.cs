@@ -1,0 +1,84 @@
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>Decides by their attributes which elements a search may return. An element without attributes is never returned, and not asked about.</summary>
+public interface IAttributeFilter
+{
+    /// <summary>Whether an element with these attributes may be returned. It must not search a vector set.</summary>
+    bool Accepts(ReadOnlySpan<byte> attributes);
+}
+
+/// <summary>A vector set for reading. Valid until the next change to its database.</summary>
+public readonly unsafe ref struct VectorSetView
+{
+    private readonly VectorSetRoot* _root;
+
+    internal VectorSetView(VectorSetRoot* root) => _root = root;
+
+    /// <summary>What was fixed when the set was created.</summary>
+    public VectorSetShape Shape => _root->Shape;
+
+    /// <summary>Number of elements.</summary>
+    public int Count => _root->Graph.Count;
+
+    /// <summary>How many elements have attributes.</summary>
+    public int AttributeCount => _root->AttributeCount;
+
+    /// <summary>The layer in which searches start.</summary>
+    public int MaxLevel => Count == 0 ? 0 : _root->Graph.Entry->Level;
+
+    /// <summary>How many vectors were added or replaced, which is VINFO's <c>hnsw-max-node-uid</c>. A loaded set starts at the largest node id of its file.</summary>
+    public long Insertions => _root->Insertions;
+
+    private CountedTree Names => new(&_root->Names, null!);
+
+    /// <summary>Finds an element in O(log n).</summary>
+    public bool TryFind(ReadOnlySpan<byte> name, out VectorElement element)
+    {
+        var place = Names.At(CountBefore(name, inclusive: false));
+        var isFound = place.Exists && place.Element.Key.SequenceEqual(name);
+        element = isFound ? ElementOf(place) : default;
+        return isFound;
+    }
+
+    /// <summary>How many names sort before one, as bytes; if <paramref name="inclusive"/>, the name itself counts too.</summary>
+    public int CountBefore(ReadOnlySpan<byte> name, bool inclusive) => (int)Names.Rank(new MemberBound(name, behind: inclusive));
+
+    /// <summary>The element with so many names before its own, in O(log n).</summary>
+    public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
+
+    /// <summary>About the <paramref name="ef"/> nearest elements, by the graph.</summary>
+    /// <param name="query">A vector of <see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="Projection"/>.</param>
+    /// <param name="ef">How many to find, at least 1. More take longer and make the first ones more certain.</param>
+    /// <param name="filter">Which elements may be returned; null: all.</param>
+    /// <param name="effort">FILTER-EF: the most elements whose links a search with a filter follows; 0: no limit.</param>
+    public VectorMatches Search(ReadOnlySpan<float> query, int ef, IAttributeFilter? filter = null, long effort = 0)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(ef);
+        var search = GraphSearch.Current;
+        var graph = &_root->Graph;
+        var node = search.QueryOf(graph->Format, query);
+        return new VectorMatches(graph, filter is null
+            ? search.Nearest(graph, node, ef, default(AnyNode), long.MaxValue)
+            : search.Nearest(graph, node, ef, new ByAttributes(filter), effort > 0 ? effort : long.MaxValue));
+    }
+
+    /// <summary>Exactly the <paramref name="count"/> nearest elements, by a visit to all. The arguments are those of <see cref="Search"/>.</summary>
+    public VectorMatches Scan(ReadOnlySpan<float> query, int count, IAttributeFilter? filter = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        var search = GraphSearch.Current;
+        var graph = &_root->Graph;
+        var node = search.QueryOf(graph->Format, query);
+        return new VectorMatches(graph, filter is null ? search.Scan(graph, node, count, default(AnyNode)) : search.Scan(graph, node, count, new ByAttributes(filter)));
+    }
+
+    private VectorElement ElementOf(TreePlace place) => new(&_root->Graph, ElementParts.Of(place.Element)->Node);
+
+    private readonly struct ByAttributes(IAttributeFilter filter) : INodeFilter
+    {
+        public bool Accepts(GraphNode* node) => ElementParts.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
+    }
+}

@@ -1,0 +1,161 @@
+using System.Numerics;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>Adds and removes the nodes of a graph. The same calls give the same graph on every machine. The struct is a way to use a root and holds nothing itself.</summary>
+internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
+{
+    private const int FirstRoom = 4;
+
+    // Each layer has an eighth of the nodes of the one below.
+    private const int BitsPerLevel = 3;
+
+    /// <summary>The level for a node whose owner has this hash.</summary>
+    public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
+
+    /// <summary>
+    /// Takes the memory for one more node, which is not yet part of the graph; the caller writes its vector. Nothing else here fails for lack of memory.
+    /// A node from a file may need room for more links than a new one gets.
+    /// </summary>
+    public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
+    {
+        if (graph->Count == graph->Room)
+            Resize(Math.Max(FirstRoom, checked(2 * graph->Room)));
+        else if (graph->Room > FirstRoom && graph->Count < graph->Room / 4)
+            Resize(graph->Room / 2);
+        var head = new GraphNode
+        {
+            Level = (byte)level,
+            LinksOffset = sizeof(GraphNode) + ((graph->Format.Bytes + 3) & ~3),
+            BaseRoom = (ushort)Math.Clamp(baseLinks, graph->RoomIn(0), GraphRoot.LinksMax),
+            UpperRoom = (ushort)Math.Clamp(upperLinks, graph->RoomIn(1), GraphRoot.LinksMax),
+        };
+        var node = (GraphNode*)heap.Allocate((head.Bytes + 7) & ~7, out head.SizeClass);
+        new Span<byte>(node, head.Bytes)[head.LinksOffset..].Clear();
+        *node = head;
+        return node;
+    }
+
+    /// <summary>Gives back a node that is not part of the graph.</summary>
+    public void Free(GraphNode* node) => heap.Free((byte*)node, node->SizeClass);
+
+    /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, without links.</summary>
+    public void Append(GraphNode* node)
+    {
+        node->Id = graph->Count++;
+        graph->Nodes[node->Id] = node;
+        if (graph->Entry == null || node->Level > graph->Entry->Level)
+            graph->Entry = node;
+    }
+
+    /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, and links it to some of the <paramref name="ef"/> nearest (the paper's algorithm 1).</summary>
+    public void Insert(GraphNode* node, int ef)
+    {
+        var search = GraphSearch.Current;
+        var top = graph->Entry == null ? -1 : Math.Min(node->Level, graph->Entry->Level);
+        var start = top < 0 ? null : search.Descend(graph, node, top);
+        Append(node);
+        for (var layer = top; layer >= 0; layer--)
+        {
+            var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->RoomIn(1)), default(AnyNode), long.MaxValue);
+            start = graph->Nodes[Candidate.IdOf(nearest[0])];
+            new LayerLinker(graph, layer).Link(node, nearest, graph->RoomIn(0));
+        }
+    }
+
+    /// <summary>Removes a node and frees it. The last node gets its id.</summary>
+    public void Remove(GraphNode* node)
+    {
+        if (graph->Entry == node)
+            graph->Entry = SuccessorOf(node);
+
+        // From the top, so that no search of a repair comes down at the node.
+        for (int layer = node->Level; layer >= 0; layer--)
+            new LayerLinker(graph, layer).Unlink(node);
+        var last = graph->Nodes[--graph->Count];
+        if (last != node)
+            Renumber(last, node->Id);
+        Free(node);
+    }
+
+    /// <summary>Gives a root, which is a bytewise copy of <paramref name="source"/>, nodes of its own. If memory runs out, <see cref="FreeSome"/> frees what there is.</summary>
+    public void CopyFrom(GraphRoot* source)
+    {
+        *graph = new GraphRoot { Format = source->Format, M = source->M };
+        Resize(Math.Max(FirstRoom, source->Count));
+        for (var id = 0; id < source->Count; id++)
+        {
+            var original = source->Nodes[id];
+            var node = (GraphNode*)heap.Allocate((original->Bytes + 7) & ~7, out _);
+            Buffer.MemoryCopy(original, node, original->Bytes, original->Bytes);
+            graph->Nodes[graph->Count++] = node;
+        }
+
+        graph->Entry = source->Entry == null ? null : graph->Nodes[source->Entry->Id];
+    }
+
+    /// <summary>Frees as many nodes as the budget says; true when nothing is left. Until then the graph may only be freed further.</summary>
+    public bool FreeSome(ref int budget)
+    {
+        for (; graph->Count > 0 && budget > 0; budget--)
+            Free(graph->Nodes[--graph->Count]);
+        if (graph->Count > 0)
+            return false;
+        if (graph->Nodes != null)
+            heap.Free((byte*)graph->Nodes, graph->NodesSizeClass);
+        graph->Nodes = null;
+        return true;
+    }
+
+    /// <summary>The next entry: a neighbour in the highest layer in which the old one has any.</summary>
+    private GraphNode* SuccessorOf(GraphNode* entry)
+    {
+        for (int layer = entry->Level; layer >= 0; layer--)
+        {
+            if (entry->Links(layer).Count > 0)
+                return graph->Nodes[entry->Links(layer).Ids[0]];
+        }
+
+        return graph->Count == 1 ? null : graph->Nodes[entry->Id == 0 ? 1 : 0];
+    }
+
+    private void Renumber(GraphNode* node, int id)
+    {
+        for (var layer = 0; layer <= node->Level; layer++)
+        {
+            foreach (var neighbour in node->Links(layer).Ids)
+            {
+                var links = graph->Nodes[neighbour]->Links(layer);
+                links.Add(id, links.Remove(node->Id));
+            }
+        }
+
+        node->Id = id;
+        graph->Nodes[id] = node;
+    }
+
+    private void Resize(int room)
+    {
+        var bytes = (long)room * sizeof(GraphNode*);
+        if (graph->NodesSizeClass == SizeClasses.Large && bytes > SizeClasses.MaxSize)
+        {
+            // The system moves the pages of a large block and does not copy them.
+            graph->Nodes = (GraphNode**)heap.ResizeLarge((byte*)graph->Nodes, bytes);
+        }
+        else
+        {
+            var nodes = heap.Allocate(bytes, out var sizeClass);
+            if (graph->Nodes != null)
+            {
+                Buffer.MemoryCopy(graph->Nodes, nodes, bytes, (long)graph->Count * sizeof(GraphNode*));
+                heap.Free((byte*)graph->Nodes, graph->NodesSizeClass);
+            }
+
+            graph->Nodes = (GraphNode**)nodes;
+            graph->NodesSizeClass = sizeClass;
+        }
+
+        graph->Room = room;
+    }
+}

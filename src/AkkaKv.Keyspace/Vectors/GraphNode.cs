@@ -1,0 +1,100 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>
+/// The head of a node's block. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The block never moves.
+/// </summary>
+[StructLayout(LayoutKind.Sequential)]
+internal unsafe struct GraphNode
+{
+    /// <summary>What the node stands for; the graph does not look at it.</summary>
+    public byte* Owner;
+
+    /// <summary>The place in the graph's table, by which links name the node. It changes when another node is removed.</summary>
+    public int Id;
+
+    /// <summary>Bytes from the head to the links of layer 0.</summary>
+    public int LinksOffset;
+
+    /// <summary>How many links fit layer 0.</summary>
+    public ushort BaseRoom;
+
+    /// <summary>How many links fit each higher layer.</summary>
+    public ushort UpperRoom;
+
+    /// <summary>The highest layer that has the node.</summary>
+    public byte Level;
+
+    public byte SizeClass;
+
+    public VectorScale Scale;
+
+    /// <summary>Bytes of the block that are in use.</summary>
+    public readonly int Bytes => LinksOffset + LinkList.BytesFor(BaseRoom) + (Level * LinkList.BytesFor(UpperRoom));
+
+    /// <summary>The stored vector.</summary>
+    public byte* Vector => (byte*)Unsafe.AsPointer(ref this) + sizeof(GraphNode);
+
+    /// <summary>The links in a layer of at most <see cref="Level"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public LinkList Links(int layer)
+    {
+        var start = (byte*)Unsafe.AsPointer(ref this) + LinksOffset;
+        return layer == 0
+            ? new LinkList((int*)start, BaseRoom)
+            : new LinkList((int*)(start + LinkList.BytesFor(BaseRoom) + ((layer - 1) * LinkList.BytesFor(UpperRoom))), UpperRoom);
+    }
+}
+
+/// <summary>
+/// The links of a node in one layer: their count, the ids, and the distances. They are sorted by id, so that a graph behaves the same after it was saved and loaded.
+/// </summary>
+internal readonly unsafe struct LinkList(int* start, int room)
+{
+    public int Count => *start;
+
+    /// <summary>How many more links fit.</summary>
+    public int Free => room - *start;
+
+    public ReadOnlySpan<int> Ids => new(start + 1, *start);
+
+    /// <summary>The distance of each of <see cref="Ids"/>.</summary>
+    public ReadOnlySpan<float> Distances => new(start + 1 + room, *start);
+
+    public static int BytesFor(int room) => sizeof(int) + (room * (sizeof(int) + sizeof(float)));
+
+    /// <summary>Adds a link that is not there.</summary>
+    public void Add(int id, float distance)
+    {
+        if (Free == 0)
+            throw Corrupt();
+        var ids = start + 1;
+        var distances = (float*)(ids + room);
+        var index = (*start)++;
+        for (; index > 0 && ids[index - 1] > id; index--)
+        {
+            ids[index] = ids[index - 1];
+            distances[index] = distances[index - 1];
+        }
+
+        ids[index] = id;
+        distances[index] = distance;
+    }
+
+    /// <summary>Removes a link that is there, and returns its distance.</summary>
+    public float Remove(int id)
+    {
+        var index = Ids.IndexOf(id);
+        if (index < 0)
+            throw Corrupt();
+        var distance = Distances[index];
+        Ids[(index + 1)..].CopyTo(new Span<int>(start + 1 + index, room - index));
+        Distances[(index + 1)..].CopyTo(new Span<float>(start + 1 + room + index, room - index));
+        (*start)--;
+        return distance;
+    }
+
+    private static InvalidOperationException Corrupt() => new("The links of a vector graph are corrupt.");
+}

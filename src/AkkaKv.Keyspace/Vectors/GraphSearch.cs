@@ -1,0 +1,167 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics.X86;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>Decides which nodes a search may return.</summary>
+internal unsafe interface INodeFilter
+{
+    bool Accepts(GraphNode* node);
+}
+
+/// <summary>Accepts every node.</summary>
+internal readonly unsafe struct AnyNode : INodeFilter
+{
+    public bool Accepts(GraphNode* node) => true;
+}
+
+/// <summary>
+/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="Candidate"/>s, the nearest first, and are valid until the thread's next search.
+/// A search writes nothing to the graph.
+/// </summary>
+internal sealed unsafe class GraphSearch
+{
+    private const int CacheLine = 64;
+
+    // The processor fetches the rest of a longer vector by itself, once it is read in order.
+    private const int PrefetchedBytesMax = 4 * CacheLine;
+
+    [ThreadStatic]
+    private static GraphSearch? _current;
+
+    private readonly CandidateHeap _open = new();
+
+    // Holds complements, so that the farthest is on top.
+    private readonly CandidateHeap _found = new();
+
+    // A node was visited in this search if its stamp is the current one.
+    private ushort[] _stamps = [];
+    private ushort _stamp;
+    private byte[] _query = [];
+
+    /// <summary>The working memory of this thread.</summary>
+    public static GraphSearch Current => _current ??= new GraphSearch();
+
+    /// <summary>Encodes a vector as a node without links, which is valid until the next call.</summary>
+    public GraphNode* QueryOf(VectorFormat format, ReadOnlySpan<float> vector)
+    {
+        if (_query.Length < sizeof(GraphNode) + format.Bytes)
+            _query = GC.AllocateUninitializedArray<byte>(2 * (sizeof(GraphNode) + format.Bytes), pinned: true);
+        var query = (GraphNode*)Unsafe.AsPointer(ref _query[0]);
+        query->Scale = format.Encode(vector, new Span<byte>(query->Vector, format.Bytes));
+        return query;
+    }
+
+    /// <summary>About the <paramref name="ef"/> nearest nodes that the filter accepts, after following the links of at most <paramref name="effort"/> nodes of layer 0.</summary>
+    public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
+        where TFilter : struct, INodeFilter =>
+        graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
+
+    /// <summary>Exactly the <paramref name="count"/> nearest nodes that the filter accepts, by a visit to all.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ReadOnlySpan<long> Scan<TFilter>(GraphRoot* graph, GraphNode* query, int count, TFilter filter)
+        where TFilter : struct, INodeFilter
+    {
+        _found.Count = 0;
+        for (var id = 0; id < graph->Count; id++)
+        {
+            var candidate = Candidate.Of(graph->Distance(query, graph->Nodes[id]), id);
+            if (IsNearEnough(candidate, count) && filter.Accepts(graph->Nodes[id]))
+                Keep(candidate, count);
+        }
+
+        return SortFound();
+    }
+
+    /// <summary>Walks greedily through the layers above <paramref name="layer"/>, and returns the node at which to enter it. The graph must not be empty.</summary>
+    public GraphNode* Descend(GraphRoot* graph, GraphNode* query, int layer)
+    {
+        var node = graph->Entry;
+        for (int above = node->Level; above > layer; above--)
+            node = graph->Nodes[Candidate.IdOf(InLayer(graph, query, node, above, 1, default(AnyNode), long.MaxValue)[0])];
+        return node;
+    }
+
+    /// <summary>The paper's algorithm 2. The search passes through nodes that the filter refuses.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ReadOnlySpan<long> InLayer<TFilter>(GraphRoot* graph, GraphNode* query, GraphNode* start, int layer, int ef, TFilter filter, long effort)
+        where TFilter : struct, INodeFilter
+    {
+        Begin(graph->Count);
+        var (stamps, stamp, open) = (_stamps, _stamp, _open);
+        var nodes = graph->Nodes;
+        var prefetched = Math.Min(sizeof(GraphNode) + graph->Format.Bytes, PrefetchedBytesMax);
+        var fresh = stackalloc int[GraphRoot.LinksMax + 1];
+        fresh[0] = start->Id;
+        stamps[start->Id] = stamp;
+        for (var freshCount = 1; ; effort--)
+        {
+            for (var index = 0; index < freshCount; index++)
+                Prefetch((byte*)nodes[fresh[index]], prefetched);
+            for (var index = 0; index < freshCount; index++)
+            {
+                var node = nodes[fresh[index]];
+                var candidate = Candidate.Of(graph->Distance(query, node), fresh[index]);
+                if (!IsNearEnough(candidate, ef))
+                    continue;
+                Prefetch((byte*)node + node->LinksOffset, CacheLine);
+                open.Push(candidate);
+                if (filter.Accepts(node))
+                    Keep(candidate, ef);
+            }
+
+            if (open.Count == 0 || effort <= 0 || !IsNearEnough(open.Least, ef))
+                return SortFound();
+
+            // Without a branch, because whether a neighbour was visited is unpredictable.
+            freshCount = 0;
+            foreach (var id in nodes[Candidate.IdOf(open.Pop())]->Links(layer).Ids)
+            {
+                fresh[freshCount] = id;
+                freshCount += stamps[id] != stamp ? 1 : 0;
+                stamps[id] = stamp;
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Prefetch(byte* start, int bytes)
+    {
+        if (!Sse.IsSupported)
+            return;
+        for (var offset = 0; offset < bytes + CacheLine; offset += CacheLine)
+            Sse.Prefetch0(start + offset);
+    }
+
+    private void Begin(int nodeCount)
+    {
+        _open.Count = _found.Count = 0;
+        if (_stamps.Length < nodeCount)
+            _stamps = new ushort[Math.Clamp(2L * nodeCount, 4096, Array.MaxLength)];
+        if (++_stamp != 0)
+            return;
+        Array.Clear(_stamps);
+        _stamp = 1;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsNearEnough(long candidate, int count) => _found.Count < count || candidate <= ~_found.Least;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Keep(long candidate, int count)
+    {
+        if (_found.Count < count)
+            _found.Push(~candidate);
+        else
+            _found.ReplaceLeast(~candidate);
+    }
+
+    private Span<long> SortFound()
+    {
+        var found = _found.Items;
+        foreach (ref var item in found)
+            item = ~item;
+        found.Sort();
+        return found;
+    }
+}

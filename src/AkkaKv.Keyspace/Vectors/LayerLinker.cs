@@ -1,0 +1,161 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>Chooses the links of nodes in one layer. It takes no memory of the heap, so it cannot fail halfway.</summary>
+internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
+{
+    // The width of the search for new neighbours of a node that a removal has left with too few.
+    private const int RepairEf = 48;
+
+    /// <summary>A node with fewer links takes neighbours that lead in no new direction, too.</summary>
+    private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
+
+    /// <summary>Links a node to some of the <see cref="Candidate"/>s, which are sorted by their distance from it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
+    {
+        var links = node->Links(layer);
+        foreach (var candidate in candidates)
+        {
+            if (links.Free == 0 || links.Count >= linksMax)
+                break;
+            if (IsStranger(node, candidate) && LeadsElsewhere(node, candidate))
+                TryLink(node, candidate);
+        }
+
+        foreach (var candidate in candidates)
+        {
+            if (links.Count >= LinksMin)
+                break;
+            if (IsStranger(node, candidate))
+                TryLink(node, candidate);
+        }
+    }
+
+    /// <summary>Takes all links from a node, and links its neighbours to each other in its place.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Unlink(GraphNode* node)
+    {
+        Span<int> orphans = stackalloc int[node->Links(layer).Count];
+        node->Links(layer).Ids.CopyTo(orphans);
+        foreach (var id in orphans)
+            GraphRoot.Disconnect(node, graph->Nodes[id], layer);
+
+        Span<long> candidates = stackalloc long[orphans.Length];
+        foreach (var id in orphans)
+        {
+            var orphan = graph->Nodes[id];
+            var count = 0;
+            foreach (var other in orphans)
+            {
+                if (other != id && !orphan->Links(layer).Ids.Contains(other))
+                    candidates[count++] = Candidate.Of(graph->Distance(orphan, graph->Nodes[other]), other);
+            }
+
+            candidates[..count].Sort();
+            Link(orphan, candidates[..count], int.MaxValue);
+        }
+
+        foreach (var id in orphans)
+        {
+            var orphan = graph->Nodes[id];
+            if (orphan->Links(layer).Count >= LinksMin || graph->Entry->Level < layer)
+                continue;
+            var search = GraphSearch.Current;
+            var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
+            if (start != node)
+                Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
+        }
+    }
+
+    private bool IsStranger(GraphNode* node, long candidate) => Candidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(Candidate.IdOf(candidate));
+
+    /// <summary>The paper's heuristic (algorithm 4): a link is of no use if a nearer neighbour is nearer to the candidate, or is a copy of it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private bool LeadsElsewhere(GraphNode* node, long candidate)
+    {
+        var links = node->Links(layer);
+        var target = graph->Nodes[Candidate.IdOf(candidate)];
+        var distance = Candidate.DistanceOf(candidate);
+        for (var index = 0; index < links.Count; index++)
+        {
+            if (links.Distances[index] > distance)
+                continue;
+            var neighbour = graph->Nodes[links.Ids[index]];
+            if (graph->Distance(neighbour, target) < distance || (links.Distances[index] == distance && graph->VectorOf(neighbour).SequenceEqual(graph->VectorOf(target))))
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>A full target gives up a link only if its ends stay connected in another way, so that linking never splits the graph.</summary>
+    private void TryLink(GraphNode* node, long candidate)
+    {
+        var target = graph->Nodes[Candidate.IdOf(candidate)];
+        var distance = Candidate.DistanceOf(candidate);
+        if (target->Links(layer).Free > 0 || TryDropDetour(target, distance) || TryTakeOverLink(node, target))
+            GraphRoot.Connect(node, target, layer, distance);
+    }
+
+    /// <summary>Drops the longest link beyond a distance whose ends have a common neighbour that is no farther from either.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private bool TryDropDetour(GraphNode* node, float beyond)
+    {
+        var links = node->Links(layer);
+        Span<long> longer = stackalloc long[links.Count];
+        var count = 0;
+        for (var index = 0; index < links.Count; index++)
+        {
+            if (links.Distances[index] > beyond)
+                longer[count++] = Candidate.Of(links.Distances[index], links.Ids[index]);
+        }
+
+        longer[..count].Sort();
+        while (count-- > 0)
+        {
+            var other = graph->Nodes[Candidate.IdOf(longer[count])];
+            if (other->Links(layer).Count > LinksMin && HaveCommonNeighbour(links, other->Links(layer), Candidate.DistanceOf(longer[count])))
+            {
+                GraphRoot.Disconnect(node, other, layer);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Puts a node that has too few links in the middle of the target's longest link.</summary>
+    private bool TryTakeOverLink(GraphNode* node, GraphNode* target)
+    {
+        var own = node->Links(layer);
+        if (own.Count >= LinksMin || own.Free < 2)
+            return false;
+        var links = target->Links(layer);
+        var longest = long.MinValue;
+        for (var index = 0; index < links.Count; index++)
+            longest = Math.Max(longest, Candidate.Of(links.Distances[index], links.Ids[index]));
+        var other = graph->Nodes[Candidate.IdOf(longest)];
+        GraphRoot.Disconnect(target, other, layer);
+        if (IsStranger(node, longest))
+            GraphRoot.Connect(node, other, layer, graph->Distance(node, other));
+        return true;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static bool HaveCommonNeighbour(LinkList left, LinkList right, float within)
+    {
+        ReadOnlySpan<int> leftIds = left.Ids, rightIds = right.Ids;
+        for (int l = 0, r = 0; l < leftIds.Length && r < rightIds.Length;)
+        {
+            var (leftId, rightId) = (leftIds[l], rightIds[r]);
+            if (leftId == rightId && left.Distances[l] <= within && right.Distances[r] <= within)
+                return true;
+            l += leftId <= rightId ? 1 : 0;
+            r += rightId <= leftId ? 1 : 0;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>What restores a stored vector to its size.</summary>
+/// <param name="Norm">The length that the vector had before it was normalized.</param>
+/// <param name="Range">The magnitude that 127 stands for in <see cref="Quantization.Q8"/>; otherwise 0.</param>
+internal readonly record struct VectorScale(float Norm, float Range);
+
+/// <summary>How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.</summary>
+internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization)
+{
+    /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
+    public const float Q8Max = 127;
+
+    /// <summary>Bytes of a stored vector. Bits come in whole words of 64.</summary>
+    public int Bytes => Quantization switch
+    {
+        Quantization.None => Dimensions * sizeof(float),
+        Quantization.Q8 => Dimensions,
+        _ => (Dimensions + 63) / 64 * sizeof(ulong),
+    };
+
+    /// <summary>Writes the <see cref="Bytes"/> of a vector.</summary>
+    public VectorScale Encode(ReadOnlySpan<float> vector, Span<byte> stored)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Dimensions);
+        var norm = NormOf(vector);
+        switch (Quantization)
+        {
+            case Quantization.Q8:
+                return new VectorScale(norm, EncodeQ8(vector, norm, stored));
+            case Quantization.None:
+                var floats = MemoryMarshal.Cast<byte, float>(stored);
+                for (var index = 0; index < vector.Length; index++)
+                    floats[index] = vector[index] / norm;
+                break;
+            default:
+                stored.Clear();
+                for (var index = 0; index < vector.Length; index++)
+                    stored[index / 8] |= (byte)((vector[index] / norm > 0 ? 1 : 0) << (index % 8));
+                break;
+        }
+
+        return new VectorScale(norm, 0);
+    }
+
+    /// <summary>Writes what is left of the original vector. Bits become 1 and -1.</summary>
+    public void Decode(ReadOnlySpan<byte> stored, VectorScale scale, Span<float> vector)
+    {
+        for (var index = 0; index < Dimensions; index++)
+        {
+            vector[index] = Quantization switch
+            {
+                Quantization.None => MemoryMarshal.Cast<byte, float>(stored)[index] * scale.Norm,
+                Quantization.Q8 => (sbyte)stored[index] * scale.Range / Q8Max * scale.Norm,
+                _ => (stored[index / 8] >> (index % 8) & 1) != 0 ? 1 : -1,
+            };
+        }
+    }
+
+    /// <summary>Whether bytes from outside are a stored vector. <see cref="Distances"/> relies on a Q8 component never being -128.</summary>
+    public bool Accepts(ReadOnlySpan<byte> stored) => stored.Length == Bytes && (Quantization != Quantization.Q8 || !stored.Contains((byte)0x80));
+
+    /// <summary>The squares are summed in groups of four, as in Redis. A vector without a length is left as it is.</summary>
+    private static float NormOf(ReadOnlySpan<float> vector)
+    {
+        var sum = 0f;
+        for (; vector.Length >= 4; vector = vector[4..])
+            sum += (vector[0] * vector[0]) + (vector[1] * vector[1]) + (vector[2] * vector[2]) + (vector[3] * vector[3]);
+        foreach (var component in vector)
+            sum += component * component;
+        return sum == 0 ? 1 : MathF.Sqrt(sum);
+    }
+
+    private static float EncodeQ8(ReadOnlySpan<float> vector, float norm, Span<byte> stored)
+    {
+        var largest = 0f;
+        foreach (var component in vector)
+        {
+            if (MathF.Abs(component) > largest)
+                largest = MathF.Abs(component);
+        }
+
+        var range = largest / norm;
+        if (!(range > 0))
+        {
+            stored.Clear();
+            return 0;
+        }
+
+        var factor = Q8Max / range;
+        for (var index = 0; index < vector.Length; index++)
+        {
+            var rounded = MathF.Round(vector[index] / norm * factor, MidpointRounding.AwayFromZero);
+            stored[index] = MathF.Abs(rounded) <= Q8Max ? (byte)float.ConvertToIntegerNative<int>(rounded) : (byte)0;
+        }
+
+        return range;
+    }
+}
