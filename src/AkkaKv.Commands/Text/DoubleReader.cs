@@ -154,7 +154,7 @@ public static class DoubleReader
             }
 
             digits++;
-            ulong digit = (ulong)Convert.ToInt32(((char)text[at]).ToString(), 16);
+            ulong digit = (ulong)(text[at] <= '9' ? text[at] - '0' : (text[at] | 0x20) - 'a' + 10);
             if (used < HexDigitsMax)
             {
                 mantissa = (mantissa << 4) | digit;
