@@ -4,7 +4,7 @@ using AkkaKv.Commands.Table;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>
-/// Commands and categories of Redis 8's arrays and vector sets, and of modules beyond what is built in. They are not served, but the users of a Redis 8 name them: such rules are accepted
+/// Commands and categories of Redis 8's arrays, and of modules beyond what is built in. They are not served, but the users of a Redis 8 name them: such rules are accepted
 /// and kept, and allow nothing.
 /// </summary>
 internal static class AbsentCommands
@@ -16,11 +16,12 @@ internal static class AbsentCommands
 
     private static readonly FrozenSet<string> Commands = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
-        "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset",
-        "vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks", "vrandmember", "vrange", "vrem", "vsetattr", "vsim");
+        "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset");
 
     /// <summary>What stands before the dot in the names of the modules' commands. Other versions of the built-in modules have more commands, and stored rules may name them.</summary>
-    private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows).Select(row => row.Name.Split('.')[0])
+    private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
+        .Where(row => row.Name.Contains('.'))
+        .Select(row => row.Name.Split('.')[0])
         .Concat(["ts", "timeseries", "ft", "_ft", "search"])
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 

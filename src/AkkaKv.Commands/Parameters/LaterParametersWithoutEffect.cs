@@ -42,7 +42,7 @@ internal static class LaterParametersWithoutEffect
         Row("log-format", Word("legacy", "logfmt", "json"), "legacy"),
         Row("log-timestamp-format", Word("legacy", "iso8601", "milliseconds"), "legacy"),
 
-        // Arrays and vector sets.
+        // Arrays, and the threads of vector sets, whose commands run like any other here.
         Row("array-slice-size", Whole(256, 65536), 4096),
         Row("array-sparse-kmax", Whole(0, 256), 10),
         Row("array-sparse-kmin", Whole(0, 256), 5),

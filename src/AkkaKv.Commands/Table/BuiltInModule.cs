@@ -3,8 +3,8 @@ namespace AkkaKv.Commands.Table;
 /// <summary>A module of Redis 8 whose commands and types are built in. Frameworks look for it by its name before they use them.</summary>
 public sealed class BuiltInModule
 {
-    /// <summary>The version that modules have in Redis 8.8: two decimal digits for each part.</summary>
-    public const int Version = 80800;
+    /// <summary>The version that loaded modules have in Redis 8.8: two decimal digits for each part.</summary>
+    private const int Redis88Version = 80800;
 
     private BuiltInModule(CommandRow[] rows)
     {
@@ -14,6 +14,18 @@ public sealed class BuiltInModule
             row.Module = this;
         }
     }
+
+    /// <summary>The one module that is part of Redis 8 itself, so a Redis may have it without the others.</summary>
+    public static BuiltInModule VectorSets { get; } = new(VectorSetRows.Rows)
+    {
+        Name = "vectorset",
+        Version = 1,
+        FileNames = [],
+        Options = "handle-io-errors|handle-repl-async-load",
+        NewestCommand = "VSETATTR",
+        HasUpperCaseNames = true,
+        HasCategories = false,
+    };
 
     /// <summary>The table of modules.</summary>
     public static IReadOnlyList<BuiltInModule> All { get; } =
@@ -33,10 +45,14 @@ public sealed class BuiltInModule
             NewestCommand = "TDIGEST.MERGE",
             LoadArguments = [("ERROR_RATE", "bf-error-rate"), ("INITIAL_SIZE", "bf-initial-size"), ("CF_MAX_EXPANSIONS", "cf-max-expansions")],
         },
+        VectorSets,
     ];
 
     /// <summary>The name in MODULE LIST.</summary>
     public required string Name { get; init; }
+
+    /// <summary>The version in MODULE LIST.</summary>
+    public int Version { get; private init; } = Redis88Version;
 
     /// <summary>The names of its library in the <c>loadmodule</c> lines of Redis and Valkey.</summary>
     public required IReadOnlyList<string> FileNames { get; init; }
@@ -49,6 +65,12 @@ public sealed class BuiltInModule
 
     /// <summary>The names that may follow the path in its <c>loadmodule</c> line, each with the parameter that the next word sets.</summary>
     public IReadOnlyList<(string Name, string Parameter)> LoadArguments { get; init; } = [];
+
+    /// <summary>Whether Redis shows the names of its commands in upper case, in errors, COMMAND and INFO.</summary>
+    internal bool HasUpperCaseNames { get; private init; }
+
+    /// <summary>False if Redis has its commands in no ACL category but <c>@all</c>. Then only a row that names a category has those of its flags.</summary>
+    internal bool HasCategories { get; private init; } = true;
 
     internal IReadOnlyList<CommandRow> Rows { get; }
 

@@ -136,6 +136,11 @@ public sealed class CommandRow
     {
         get
         {
+            if (Module is { HasCategories: false } && Categories == AclCategories.None)
+            {
+                return AclCategories.None;
+            }
+
             AclCategories all = Categories;
             all |= Has(CommandFlags.Write) ? AclCategories.Write : 0;
             all |= Has(CommandFlags.ReadOnly) && (all & AclCategories.Scripting) == 0 ? AclCategories.Read : 0;
@@ -202,6 +207,7 @@ public sealed class CommandRow
         Group = group;
         Parent = parent;
         FullName = parent is null ? Name : parent.Name + "|" + Name;
+        FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
         Id = nextId++;
         OnlyKeyAt = Keys is [{ Begin: SearchIndex first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;

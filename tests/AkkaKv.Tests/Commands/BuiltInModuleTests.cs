@@ -16,11 +16,13 @@ public sealed class BuiltInModuleTests : IDisposable
     public void MODULE_LIST_and_INFO_name_the_modules_as_Redis_8_does()
     {
         Assert.Equal(
-            """[["name", "ReJSON", "ver", (integer) 80800, "path", "", "args", []], ["name", "bf", "ver", (integer) 80800, "path", "", "args", []]]""",
+            """[["name", "ReJSON", "ver", (integer) 80800, "path", "", "args", []], ["name", "bf", "ver", (integer) 80800, "path", "", "args", []], """
+                + """["name", "vectorset", "ver", (integer) 1, "path", "", "args", []]]""",
             _node.Line("MODULE LIST"));
         Assert.Equal(
             "# Modules\r\nmodule:name=ReJSON,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n"
-                + "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]\r\n",
+                + "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+                + "module:name=vectorset,ver=1,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors|handle-repl-async-load]\r\n",
             _node.Do("INFO", "modules").Text);
         Assert.Equal(RespKind.Map, _node.Do("HELLO", "3")[13][0].Kind);
     }
@@ -96,6 +98,9 @@ public sealed class BuiltInModuleTests : IDisposable
     [InlineData("CMS.INITBYDIM k 10 2", "CMS.QUERY k a", "CMS.INCRBY k a 1")]
     [InlineData("TOPK.RESERVE k 2", "TOPK.LIST k", "TOPK.ADD k a")]
     [InlineData("TDIGEST.CREATE k", "TDIGEST.MAX k", "TDIGEST.ADD k 1")]
+    [InlineData("VADD k VALUES 2 1 0 a", "VSIM k ELE a", "VADD k VALUES 2 0 1 a")]
+    [InlineData("VADD k VALUES 2 1 0 a", "VGETATTR k a", "VSETATTR k a {}")]
+    [InlineData("VADD k VALUES 2 1 0 a", "VCARD k", "VREM k a")]
     public void A_write_invalidates_caches_and_aborts_transactions(string create, string read, string write)
     {
         _node.Line(create);

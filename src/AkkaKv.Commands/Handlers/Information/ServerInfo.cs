@@ -174,7 +174,7 @@ internal static class ServerInfo
         bool isForRouter = context.Engine.Cluster is not null && context.Session is { IsRouted: true };
         foreach ((int index, BuiltInModule module) in BuiltInModule.All.Index())
         {
-            text.Field(isForRouter ? $"module{index}" : "module", $"name={module.Name},ver={BuiltInModule.Version},api=1,filters=0,usedby=[],using=[],options=[{module.Options}]");
+            text.Field(isForRouter ? $"module{index}" : "module", $"name={module.Name},ver={module.Version},api=1,filters=0,usedby=[],using=[],options=[{module.Options}]");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class ModuleCommands
             reply.Bulk("name"u8);
             reply.Bulk(module.Name);
             reply.Bulk("ver"u8);
-            reply.Integer(BuiltInModule.Version);
+            reply.Integer(module.Version);
             reply.Bulk("path"u8);
             reply.Bulk(""u8);
             reply.Bulk("args"u8);

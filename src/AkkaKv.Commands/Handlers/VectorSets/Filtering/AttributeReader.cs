@@ -1,0 +1,180 @@
+using System.Buffers;
+using AkkaKv.Commands.Text;
+
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>
+/// Finds values in an element's attributes. These are any bytes, since nothing checks them when they are set. As in Redis, they are read only as far as the wanted field, and what comes
+/// before it only as closely as is needed to pass over it. A position of -1 means that the text is malformed.
+/// </summary>
+internal static class AttributeReader
+{
+    private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
+
+    /// <summary>Where the value of the first top-level member of this name begins; -1 if there is none.</summary>
+    public static int Find(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name)
+    {
+        for (int at = AfterMark(json, 0, '{'); Is(json, at, '"');)
+        {
+            int nameEnd = EndOfString(json, at);
+            int value = AfterMark(json, nameEnd, ':');
+            if (value < 0 || json[(at + 1)..(nameEnd - 1)].SequenceEqual(name))
+            {
+                return value;
+            }
+
+            at = AfterMark(json, EndOfValue(json, value), ',');
+        }
+
+        return -1;
+    }
+
+    /// <summary>Reads the value at a position and returns its end. Filters have no objects, so it is -1 for one, and for an array that holds one. Strings keep their escapes.</summary>
+    public static int Read(ReadOnlySpan<byte> json, int at, out FilterValue value)
+    {
+        if (!Is(json, at, '['))
+        {
+            return ReadScalar(json, at, out value);
+        }
+
+        int end = EndOfScalarArrays(json, at);
+        value = new(FilterValueKind.AttributeList, at, end - at);
+        return end;
+    }
+
+    /// <summary>The position behind a punctuation mark and the blanks around it.</summary>
+    public static int AfterMark(ReadOnlySpan<byte> json, int at, char mark)
+    {
+        at = at < 0 ? at : AfterBlanks(json, at);
+        return Is(json, at, mark) ? AfterBlanks(json, at + 1) : -1;
+    }
+
+    public static int AfterBlanks(ReadOnlySpan<byte> text, int at)
+    {
+        while (at < text.Length && text[at] is (byte)' ' or (>= (byte)'\t' and <= (byte)'\r'))
+        {
+            at++;
+        }
+
+        return at;
+    }
+
+    public static int After(ReadOnlySpan<byte> text, int at, SearchValues<byte> bytes) => text[at..].IndexOfAnyExcept(bytes) is >= 0 and var length ? at + length : text.Length;
+
+    /// <summary>The position behind the quote that closes the one at <paramref name="at"/>.</summary>
+    public static int EndOfString(ReadOnlySpan<byte> text, int at)
+    {
+        byte quote = text[at++];
+        while (at < text.Length && text[at..].IndexOfAny(quote, (byte)'\\') is >= 0 and var length)
+        {
+            at += length + 1;
+            if (text[at - 1] == quote)
+            {
+                return at;
+            }
+
+            at++;
+        }
+
+        return -1;
+    }
+
+    /// <summary>Returns the new length. Like Redis it knows only <c>\n</c>, <c>\r</c> and <c>\t</c>; any other escape stands for the character behind the backslash.</summary>
+    public static int Unescape(ReadOnlySpan<byte> text, Span<byte> room)
+    {
+        int length = 0;
+        for (int at = 0; at < text.Length; at++)
+        {
+            room[length++] = text[at] != '\\' ? text[at] : text[++at] switch
+            {
+                (byte)'n' => (byte)'\n',
+                (byte)'r' => (byte)'\r',
+                (byte)'t' => (byte)'\t',
+                var other => other,
+            };
+        }
+
+        return length;
+    }
+
+    private static bool Is(ReadOnlySpan<byte> json, int at, char mark) => (uint)at < (uint)json.Length && json[at] == mark;
+
+    private static int ReadScalar(ReadOnlySpan<byte> json, int at, out FilterValue value)
+    {
+        int end = EndOfScalar(json, at);
+        value = default;
+        switch (end < 0 ? 0 : json[at])
+        {
+            case '"':
+                value = new(FilterValueKind.PlainText, at + 1, end - at - 2);
+                return end;
+            case 't' or 'f' or 'n':
+                value = json[at] == 'n' ? default : FilterValue.Of(json[at] == 't');
+                return end == json.Length || AfterBlanks(json, end) > end || ",]}"u8.Contains(json[end]) ? end : -1;
+            case '-' or '+' or (>= '0' and <= '9') when DoubleReader.TryParseLimit(json[at..end], out double number):
+                value = FilterValue.Of(number);
+                return end;
+            default:
+                return -1;
+        }
+    }
+
+    /// <summary>Checks nested arrays with a counter, so that no depth can overflow the stack.</summary>
+    private static int EndOfScalarArrays(ReadOnlySpan<byte> json, int at)
+    {
+        for (int depth = 0; at >= 0; at = AfterMark(json, at, ','))
+        {
+            bool hasOpened = false;
+            for (; Is(json, at, '['); at = AfterBlanks(json, at + 1))
+            {
+                (depth, hasOpened) = (depth + 1, true);
+            }
+
+            at = hasOpened && Is(json, at, ']') ? at : ReadScalar(json, at, out _);
+            while (at >= 0 && Is(json, at = AfterBlanks(json, at), ']'))
+            {
+                at++;
+                if (--depth == 0)
+                {
+                    return at;
+                }
+            }
+        }
+
+        return -1;
+    }
+
+    private static int EndOfValue(ReadOnlySpan<byte> json, int at)
+    {
+        if (!Is(json, at, '[') && !Is(json, at, '{'))
+        {
+            return EndOfScalar(json, at);
+        }
+
+        (byte open, byte close) = (json[at], json[at] == '[' ? (byte)']' : (byte)'}');
+        for (int depth = 0; at >= 0 && json[at..].IndexOfAny(open, close, (byte)'"') is >= 0 and var length;)
+        {
+            byte found = json[at += length];
+            at = found == '"' ? EndOfString(json, at) : at + 1;
+            depth += found == open ? 1 : found == close ? -1 : 0;
+            if (depth == 0)
+            {
+                return at;
+            }
+        }
+
+        return -1;
+    }
+
+    private static int EndOfScalar(ReadOnlySpan<byte> json, int at)
+    {
+        ReadOnlySpan<byte> rest = json[at..];
+        return rest switch
+        {
+            [(byte)'"', ..] => EndOfString(json, at),
+            _ when rest.StartsWith("true"u8) || rest.StartsWith("null"u8) => at + "true".Length,
+            _ when rest.StartsWith("false"u8) => at + "false".Length,
+            _ => After(json, at, NumberBytes) is var end && end > at ? end : -1,
+        };
+    }
+}

@@ -1,0 +1,175 @@
+using AkkaKv.Commands.Text;
+using AkkaKv.Keyspace.Values.VectorSets;
+
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>Runs a <see cref="FilterProgram"/> on the attributes of one element after another.</summary>
+internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
+{
+    private const int KeptLength = 4096;
+
+    /// <summary>A longer string is 0 as a number, as in Redis.</summary>
+    private const int NumberLengthMax = 255;
+
+    // There is an operator between any two operands.
+    private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
+
+    private readonly FilterValue[] _fields = new FilterValue[OperandsMax];
+    private readonly FilterValue[] _stack = new FilterValue[OperandsMax];
+    private byte[] _unescaped = [];
+    private int _unescapedLength;
+
+    /// <summary>Whether the filter is true of these attributes. It never is if one of its fields is missing or an object, even behind an <c>or</c>.</summary>
+    public bool Accepts(ReadOnlySpan<byte> attributes)
+    {
+        if (!TryReadFields(attributes))
+        {
+            return false;
+        }
+
+        int count = 0;
+        foreach (ref readonly FilterToken step in program.Steps)
+        {
+            switch (step.Symbol)
+            {
+                case FilterSymbol.Literal:
+                    _stack[count++] = step.Value;
+                    break;
+                case FilterSymbol.Field:
+                    _stack[count++] = _fields[step.Value.Start];
+                    break;
+                case FilterSymbol.Not:
+                    _stack[count - 1] = FilterValue.Of(!_stack[count - 1].IsTrue);
+                    break;
+                default:
+                    count--;
+                    _stack[count - 1] = Apply(step.Symbol, _stack[count - 1], _stack[count], attributes);
+                    break;
+            }
+        }
+
+        return _stack[0].IsTrue;
+    }
+
+    /// <summary>Gives back the buffer if large attributes have made it grow.</summary>
+    public void Trim() => _unescaped = _unescaped.Length > KeptLength ? [] : _unescaped;
+
+    private static FilterValue Calculate(FilterSymbol operation, double left, double right) => operation switch
+    {
+        FilterSymbol.Less => FilterValue.Of(left < right),
+        FilterSymbol.LessOrEqual => FilterValue.Of(left <= right),
+        FilterSymbol.Greater => FilterValue.Of(left > right),
+        FilterSymbol.GreaterOrEqual => FilterValue.Of(left >= right),
+        FilterSymbol.Add => FilterValue.Of(left + right),
+        FilterSymbol.Subtract => FilterValue.Of(left - right),
+        FilterSymbol.Multiply => FilterValue.Of(left * right),
+        FilterSymbol.Divide => FilterValue.Of(left / right),
+        FilterSymbol.Remainder => FilterValue.Of(left % right),
+        FilterSymbol.Power => FilterValue.Of(Math.Pow(left, right)),
+        _ => throw new ArgumentOutOfRangeException(nameof(operation)),
+    };
+
+    private bool TryReadFields(ReadOnlySpan<byte> json)
+    {
+        _unescapedLength = 0;
+        ReadOnlySpan<FilterValue> names = program.Fields;
+        for (int index = 0; index < names.Length; index++)
+        {
+            int at = AttributeReader.Find(json, TextOf(names[index], json));
+            if (at < 0 || AttributeReader.Read(json, at, out FilterValue value) < 0)
+            {
+                return false;
+            }
+
+            _fields[index] = Unescaped(value, json);
+        }
+
+        return true;
+    }
+
+    private FilterValue Unescaped(FilterValue value, ReadOnlySpan<byte> json)
+    {
+        if (value.Kind != FilterValueKind.PlainText || !TextOf(value, json).Contains((byte)'\\'))
+        {
+            return value;
+        }
+
+        int start = _unescapedLength;
+        if (_unescaped.Length - start < value.Length)
+        {
+            Array.Resize(ref _unescaped, Math.Max(start + value.Length, 2 * _unescaped.Length));
+        }
+
+        _unescapedLength += AttributeReader.Unescape(TextOf(value, json), _unescaped.AsSpan(start));
+        return new(FilterValueKind.UnescapedText, start, _unescapedLength - start);
+    }
+
+    private FilterValue Apply(FilterSymbol operation, in FilterValue left, in FilterValue right, ReadOnlySpan<byte> json) => operation switch
+    {
+        FilterSymbol.Or => FilterValue.Of(left.IsTrue || right.IsTrue),
+        FilterSymbol.And => FilterValue.Of(left.IsTrue && right.IsTrue),
+        FilterSymbol.Equal => FilterValue.Of(AreEqual(left, right, json)),
+        FilterSymbol.NotEqual => FilterValue.Of(!AreEqual(left, right, json)),
+        FilterSymbol.In => FilterValue.Of(IsIn(left, right, json)),
+        _ => Calculate(operation, NumberOf(left, json), NumberOf(right, json)),
+    };
+
+    private bool AreEqual(in FilterValue left, in FilterValue right, ReadOnlySpan<byte> json)
+    {
+        if (left.IsText && right.IsText)
+        {
+            return TextOf(left, json).SequenceEqual(TextOf(right, json));
+        }
+
+        return left.Kind == FilterValueKind.Null || right.Kind == FilterValueKind.Null ? left.Kind == right.Kind : NumberOf(left, json) == NumberOf(right, json);
+    }
+
+    /// <summary>An item of a list, or a part of a string.</summary>
+    private bool IsIn(in FilterValue wanted, in FilterValue whole, ReadOnlySpan<byte> json) => whole.Kind switch
+    {
+        FilterValueKind.LiteralList => IsAmong(wanted, program.Items.Slice(whole.Start, whole.Length), json),
+        FilterValueKind.AttributeList => IsInArray(wanted, whole.Start, json),
+        _ => wanted.IsText && whole.IsText && TextOf(whole, json).IndexOf(TextOf(wanted, json)) >= 0,
+    };
+
+    private bool IsAmong(in FilterValue wanted, ReadOnlySpan<FilterValue> items, ReadOnlySpan<byte> json)
+    {
+        foreach (ref readonly FilterValue item in items)
+        {
+            if (AreEqual(wanted, item, json))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool IsInArray(in FilterValue wanted, int start, ReadOnlySpan<byte> json)
+    {
+        int kept = _unescapedLength;
+        for (int at = AttributeReader.AfterMark(json, start, '['); at >= 0 && json[at] != ']'; at = AttributeReader.AfterMark(json, at, ','))
+        {
+            at = AttributeReader.Read(json, at, out FilterValue item);
+            bool isEqual = AreEqual(wanted, Unescaped(item, json), json);
+            _unescapedLength = kept;
+            if (isEqual)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>What is neither a number nor a string that spells one counts as 0.</summary>
+    private double NumberOf(in FilterValue value, ReadOnlySpan<byte> json) =>
+        value is { IsText: true, Length: <= NumberLengthMax } && DoubleReader.TryParseLimit(TextOf(value, json), out double number) ? number : value.Number;
+
+    private ReadOnlySpan<byte> TextOf(in FilterValue value, ReadOnlySpan<byte> json) => value.Kind switch
+    {
+        FilterValueKind.LiteralText => program.Text.Slice(value.Start, value.Length),
+        FilterValueKind.UnescapedText => _unescaped.AsSpan(value.Start, value.Length),
+        _ => json.Slice(value.Start, value.Length),
+    };
+}

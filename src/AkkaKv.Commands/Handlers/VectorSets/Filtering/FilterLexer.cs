@@ -1,0 +1,140 @@
+using System.Buffers;
+using AkkaKv.Commands.Text;
+
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>Splits a filter into tokens. The items of its lists are appended to <paramref name="items"/>.</summary>
+internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items)
+{
+    private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+    private static readonly SearchValues<byte> NameBytes = Bytes(Letters + "0123456789_-");
+    private static readonly SearchValues<byte> OperatorBytes = Bytes(Letters + "+-*%/!()<>=|&");
+
+    // No sign in an exponent: Redis has none.
+    private static readonly SearchValues<byte> NumberBytes = Bytes("0123456789.eE");
+
+    /// <summary>A spelling stands before those that it begins with.</summary>
+    private static readonly (byte[] Spelling, FilterSymbol Symbol)[] Words =
+    [
+        ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),
+        ([.. "or"u8], FilterSymbol.Or), ([.. "||"u8], FilterSymbol.Or), ([.. "and"u8], FilterSymbol.And), ([.. "&&"u8], FilterSymbol.And),
+        ([.. "=="u8], FilterSymbol.Equal), ([.. "!="u8], FilterSymbol.NotEqual), ([.. "not"u8], FilterSymbol.Not), ([.. "!"u8], FilterSymbol.Not),
+        ([.. "<="u8], FilterSymbol.LessOrEqual), ([.. "<"u8], FilterSymbol.Less), ([.. ">="u8], FilterSymbol.GreaterOrEqual), ([.. ">"u8], FilterSymbol.Greater),
+        ([.. "in"u8], FilterSymbol.In), ([.. "+"u8], FilterSymbol.Add), ([.. "-"u8], FilterSymbol.Subtract),
+        ([.. "**"u8], FilterSymbol.Power), ([.. "*"u8], FilterSymbol.Multiply), ([.. "/"u8], FilterSymbol.Divide), ([.. "%"u8], FilterSymbol.Remainder),
+    ];
+
+    private readonly ReadOnlySpan<byte> _text = text;
+    private bool _isAfterOperand;
+
+    /// <summary>How far it has read; after a failure, the place that Redis names in its error.</summary>
+    public int Position { get; private set; }
+
+    private readonly int Current => At(Position);
+
+    public bool TryRead(out FilterToken token)
+    {
+        SkipBlanks();
+        token = default;
+        bool isRead = Position == _text.Length || TryReadToken(out token);
+        _isAfterOperand = token.Symbol is FilterSymbol.Literal or FilterSymbol.Field or FilterSymbol.Close;
+        return isRead;
+    }
+
+    private static SearchValues<byte> Bytes(string characters) => SearchValues.Create(System.Text.Encoding.ASCII.GetBytes(characters));
+
+    private static bool IsDigit(int next) => next is >= '0' and <= '9';
+
+    private bool TryReadToken(out FilterToken token)
+    {
+        if (Current == '.' && At(Position + 1) is >= 0 and var first && NameBytes.Contains((byte)first))
+        {
+            int start = ++Position;
+            Skip(NameBytes);
+            token = new(FilterSymbol.Field, new(FilterValueKind.LiteralText, start, Position - start));
+            return true;
+        }
+
+        bool isNegative = Current == '-' && !_isAfterOperand && IsDigit(At(Position + 1));
+        if (isNegative || IsDigit(Current) || Current is '"' or '\'' or '[')
+        {
+            bool isRead = Current == '[' ? TryReadList(out FilterValue value) : TryReadScalar(out value);
+            token = new(FilterSymbol.Literal, value);
+            return isRead;
+        }
+
+        foreach ((byte[] spelling, FilterSymbol symbol) in Words)
+        {
+            if (_text[Position..].StartsWith(spelling))
+            {
+                Position += spelling.Length;
+                token = new(symbol);
+                return true;
+            }
+        }
+
+        Skip(OperatorBytes);
+        token = default;
+        return false;
+    }
+
+    private bool TryReadList(out FilterValue list)
+    {
+        int first = items.Count;
+        list = default;
+        Position++;
+        for (SkipBlanks(); Current != ']'; SkipBlanks())
+        {
+            if (!TryReadScalar(out FilterValue item))
+            {
+                return false;
+            }
+
+            items.Add(item);
+            SkipBlanks();
+            if (Current == ',')
+            {
+                Position++;
+            }
+            else if (Current != ']')
+            {
+                return false;
+            }
+        }
+
+        Position++;
+        list = new(FilterValueKind.LiteralList, first, items.Count - first);
+        return true;
+    }
+
+    private bool TryReadScalar(out FilterValue value)
+    {
+        (int start, int first) = (Position, Current);
+        value = default;
+        if (first is '"' or '\'')
+        {
+            int end = AttributeReader.EndOfString(_text, start);
+            Position = end < 0 ? _text.Length : end;
+            value = new(FilterValueKind.LiteralText, start + 1, end - start - 2);
+            return end >= 0;
+        }
+
+        if (first != '-' && !IsDigit(first))
+        {
+            return false;
+        }
+
+        Position++;
+        Skip(NumberBytes);
+        bool isNumber = DoubleReader.TryParseLimit(_text[start..Position], out double number);
+        value = FilterValue.Of(number);
+        return isNumber;
+    }
+
+    private readonly int At(int position) => position < _text.Length ? _text[position] : -1;
+
+    private void SkipBlanks() => Position = AttributeReader.AfterBlanks(_text, Position);
+
+    private void Skip(SearchValues<byte> bytes) => Position = AttributeReader.After(_text, Position, bytes);
+}

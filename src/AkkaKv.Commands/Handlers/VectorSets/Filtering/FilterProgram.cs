@@ -1,0 +1,169 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>Why a filter was refused.</summary>
+internal enum FilterProblem
+{
+    None,
+    Syntax,
+    TooLong,
+    TooManyTokens,
+    TooDeep,
+}
+
+/// <summary>A FILTER of VSIM, compiled to postfix order. One instance is used again and again, so that compiling allocates nothing.</summary>
+internal sealed class FilterProgram
+{
+    public const int LengthMax = 64 * 1024;
+
+    /// <summary>Operands, operators and parentheses. A list counts as one.</summary>
+    public const int TokensMax = 1024;
+
+    /// <summary>How deep parentheses, negations and powers may be nested.</summary>
+    public const int DepthMax = 64;
+
+    private const int PowerLevel = 6;
+
+    private readonly List<byte> _text = [];
+    private readonly List<FilterToken> _tokens = [];
+    private readonly List<FilterToken> _steps = [];
+    private readonly List<FilterValue> _items = [];
+    private readonly List<FilterValue> _fields = [];
+    private int _next;
+    private bool _isTooDeep;
+
+    public ReadOnlySpan<byte> Text => CollectionsMarshal.AsSpan(_text);
+
+    /// <summary>The instructions. That of a field has an index into <see cref="Fields"/> as its value's start.</summary>
+    public ReadOnlySpan<FilterToken> Steps => CollectionsMarshal.AsSpan(_steps);
+
+    /// <summary>The items of all literal lists.</summary>
+    public ReadOnlySpan<FilterValue> Items => CollectionsMarshal.AsSpan(_items);
+
+    /// <summary>The names of the fields that it reads, each once.</summary>
+    public ReadOnlySpan<FilterValue> Fields => CollectionsMarshal.AsSpan(_fields);
+
+    /// <summary>Replaces the program.</summary>
+    /// <param name="text">The filter.</param>
+    /// <param name="errorAt">Where a syntax error is. As in Redis, only a malformed token has a position other than 0.</param>
+    public FilterProblem Compile(ReadOnlySpan<byte> text, out int errorAt)
+    {
+        errorAt = 0;
+        if (text.Length > LengthMax)
+        {
+            return FilterProblem.TooLong;
+        }
+
+        Reset(text);
+        var lexer = new FilterLexer(text, _items);
+        while (_tokens is not [.., { Symbol: FilterSymbol.End }])
+        {
+            if (_tokens.Count > TokensMax)
+            {
+                return FilterProblem.TooManyTokens;
+            }
+
+            if (!lexer.TryRead(out FilterToken token))
+            {
+                errorAt = lexer.Position < text.Length ? lexer.Position : 0;
+                return FilterProblem.Syntax;
+            }
+
+            _tokens.Add(token);
+        }
+
+        if (TryParse(level: 1, depth: 0) && _tokens[_next].Symbol == FilterSymbol.End)
+        {
+            return FilterProblem.None;
+        }
+
+        return _isTooDeep ? FilterProblem.TooDeep : FilterProblem.Syntax;
+    }
+
+    /// <summary>How tightly a binary operator binds; 0 for other tokens.</summary>
+    private static int LevelOf(FilterSymbol symbol) => symbol switch
+    {
+        FilterSymbol.Or => 1,
+        FilterSymbol.And => 2,
+        >= FilterSymbol.Equal and <= FilterSymbol.In => 3,
+        FilterSymbol.Add or FilterSymbol.Subtract => 4,
+        FilterSymbol.Multiply or FilterSymbol.Divide or FilterSymbol.Remainder => 5,
+        FilterSymbol.Power => PowerLevel,
+        _ => 0,
+    };
+
+    private void Reset(ReadOnlySpan<byte> text)
+    {
+        _text.Clear();
+        _text.AddRange(text);
+        _tokens.Clear();
+        _steps.Clear();
+        _items.Clear();
+        _fields.Clear();
+        (_next, _isTooDeep) = (0, false);
+    }
+
+    /// <summary>Parses operands joined by operators of at least this level.</summary>
+    private bool TryParse(int level, int depth)
+    {
+        if (!TryParseOperand(depth))
+        {
+            return false;
+        }
+
+        while (LevelOf(_tokens[_next].Symbol) is var found && found >= level)
+        {
+            FilterToken operation = _tokens[_next++];
+
+            // Only powers group from the right.
+            if (!(found == PowerLevel ? TryParse(found, depth + 1) : TryParse(found + 1, depth)))
+            {
+                return false;
+            }
+
+            _steps.Add(operation);
+        }
+
+        return true;
+    }
+
+    private bool TryParseOperand(int depth)
+    {
+        if (depth > DepthMax)
+        {
+            _isTooDeep = true;
+            return false;
+        }
+
+        FilterToken token = _tokens[_next++];
+        switch (token.Symbol)
+        {
+            case FilterSymbol.Open:
+                return TryParse(level: 1, depth + 1) && _tokens[_next++].Symbol == FilterSymbol.Close;
+            case FilterSymbol.Field:
+                _steps.Add(token with { Value = token.Value with { Start = IndexOfField(token.Value) } });
+                return true;
+            case FilterSymbol.Literal:
+            case FilterSymbol.Not when TryParseOperand(depth + 1):
+                _steps.Add(token);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private int IndexOfField(FilterValue name)
+    {
+        for (int index = 0; index < _fields.Count; index++)
+        {
+            if (Text.Slice(_fields[index].Start, _fields[index].Length).SequenceEqual(Text.Slice(name.Start, name.Length)))
+            {
+                return index;
+            }
+        }
+
+        _fields.Add(name);
+        return _fields.Count - 1;
+    }
+}

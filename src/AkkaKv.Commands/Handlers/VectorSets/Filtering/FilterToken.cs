@@ -1,0 +1,32 @@
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>What a token of a filter is.</summary>
+internal enum FilterSymbol
+{
+    End,
+    Literal,
+    Field,
+    Open,
+    Close,
+    Not,
+    Or,
+    And,
+    Equal,
+    NotEqual,
+    Less,
+    LessOrEqual,
+    Greater,
+    GreaterOrEqual,
+    In,
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Remainder,
+    Power,
+}
+
+/// <summary>A token of a filter, and an instruction of its program.</summary>
+/// <param name="Symbol">What it is.</param>
+/// <param name="Value">A literal's value, or a field's name.</param>
+internal readonly record struct FilterToken(FilterSymbol Symbol, FilterValue Value = default);

@@ -1,0 +1,41 @@
+namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+/// <summary>The type of a value, and for strings and lists where their content is.</summary>
+internal enum FilterValueKind
+{
+    Null,
+    Number,
+
+    /// <summary>A string in the filter's text. As in Redis, its backslashes are part of it.</summary>
+    LiteralText,
+
+    /// <summary>A string in the attributes, without escapes.</summary>
+    PlainText,
+
+    /// <summary>A string of the attributes that had escapes, in the evaluator's buffer.</summary>
+    UnescapedText,
+
+    /// <summary>A range of the program's list items.</summary>
+    LiteralList,
+
+    /// <summary>An array in the attributes, with its brackets.</summary>
+    AttributeList,
+}
+
+/// <summary>An operand. It points to strings and lists by position, so that nothing is copied or allocated for an element.</summary>
+internal readonly record struct FilterValue(FilterValueKind Kind, int Start, int Length, double Number = 0)
+{
+    public bool IsText => Kind is FilterValueKind.LiteralText or FilterValueKind.PlainText or FilterValueKind.UnescapedText;
+
+    /// <summary>Null, zero and the empty string are false.</summary>
+    public bool IsTrue => Kind switch
+    {
+        FilterValueKind.Null => false,
+        FilterValueKind.Number => Number != 0,
+        _ => !IsText || Length > 0,
+    };
+
+    public static FilterValue Of(double number) => new(FilterValueKind.Number, 0, 0, number);
+
+    public static FilterValue Of(bool truth) => Of(truth ? 1.0 : 0.0);
+}

@@ -1,0 +1,150 @@
+using AkkaKv.Commands.Handlers.Sketches;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.VectorSets;
+
+/// <summary>The commands that show how a vector set and its elements are stored.</summary>
+internal static class InspectionCommands
+{
+    private const int InfoFields = 9;
+
+    /// <summary>VCARD key.</summary>
+    public static void Count(CommandContext context)
+    {
+        if (context.TryRead(context.Args[1], DataType.VectorSet, out Entry entry))
+        {
+            context.Reply.Integer(entry.Exists ? entry.ReadVectorSet().Count : 0);
+        }
+    }
+
+    /// <summary>VDIM key.</summary>
+    public static void Dimensions(CommandContext context)
+    {
+        if (context.TryFindSketch(1, DataType.VectorSet, forWrite: false, "ERR key does not exist"u8, out Entry entry))
+        {
+            context.Reply.Integer(entry.ReadVectorSet().Shape.Dimensions);
+        }
+    }
+
+    /// <summary>VINFO key.</summary>
+    public static void Info(CommandContext context)
+    {
+        if (!context.TryRead(context.Args[1], DataType.VectorSet, out Entry entry))
+        {
+            return;
+        }
+
+        if (!entry.Exists)
+        {
+            context.Reply.NullArray();
+            return;
+        }
+
+        VectorSetView set = entry.ReadVectorSet();
+        context.Reply.Map(InfoFields);
+        context.Reply.SimpleString("quant-type"u8);
+        context.Reply.SimpleString(NameOf(set.Shape.Quantization));
+        context.ReplyField("hnsw-m"u8, set.Shape.M);
+        context.ReplyField("vector-dim"u8, set.Shape.Dimensions);
+        context.ReplyField("projection-input-dim"u8, set.Shape.ProjectedFrom);
+        context.ReplyField("size"u8, set.Count);
+        context.ReplyField("max-level"u8, set.MaxLevel);
+        context.ReplyField("attributes-count"u8, set.AttributeCount);
+
+        // Redis numbers its sets for the sake of its threads. Ours have no number.
+        context.ReplyField("vset-uid"u8, 0);
+        context.ReplyField("hnsw-max-node-uid"u8, set.Insertions);
+    }
+
+    /// <summary>VEMB key element [RAW].</summary>
+    public static void Embedding(CommandContext context)
+    {
+        for (int index = 3; index < context.Args.Count; index++)
+        {
+            if (!context.Require(context.IsWord(index, "RAW"u8), "ERR invalid option"u8))
+            {
+                return;
+            }
+        }
+
+        if (!ElementCommands.TryFind(context, out VectorSetShape shape, out VectorElement element))
+        {
+            return;
+        }
+
+        if (context.Args.Count > 3)
+        {
+            ReplyStored(context.Reply, shape.Quantization, element);
+            return;
+        }
+
+        Span<float> vector = VectorWorkspace.OfThread.Vector(shape.Dimensions);
+        element.CopyVectorTo(vector);
+        context.Reply.Array(vector.Length);
+        foreach (float component in vector)
+        {
+            context.Reply.Double(component);
+        }
+    }
+
+    /// <summary>VLINKS key element [WITHSCORES].</summary>
+    public static void Links(CommandContext context)
+    {
+        bool withScores = context.Args.Count == 4 && context.IsWord(3, "WITHSCORES"u8);
+        if (!context.RequireArity(withScores || context.Args.Count == 3) || !ElementCommands.TryFind(context, out _, out VectorElement element))
+        {
+            return;
+        }
+
+        context.Reply.Array(element.Level + 1);
+        for (int layer = element.Level; layer >= 0; layer--)
+        {
+            ReplyLinks(context.Reply, element, layer, withScores);
+        }
+    }
+
+    private static ReadOnlySpan<byte> NameOf(Quantization quantization) => quantization switch
+    {
+        Quantization.None => "f32"u8,
+        Quantization.Q8 => "int8"u8,
+        _ => "bin"u8,
+    };
+
+    private static void ReplyStored(ReplyWriter reply, Quantization quantization, VectorElement element)
+    {
+        bool hasRange = quantization == Quantization.Q8;
+        reply.Array(hasRange ? 4 : 3);
+        reply.SimpleString(NameOf(quantization));
+        reply.Bulk(element.Stored);
+        reply.Double(element.Norm);
+        if (hasRange)
+        {
+            reply.Double(element.Range);
+        }
+    }
+
+    private static void ReplyLinks(ReplyWriter reply, VectorElement element, int layer, bool withScores)
+    {
+        int count = element.LinkCount(layer);
+        if (withScores)
+        {
+            reply.Map(count);
+        }
+        else
+        {
+            reply.Array(count);
+        }
+
+        for (int index = 0; index < count; index++)
+        {
+            reply.Bulk(element.LinkAt(layer, index, out float distance).Name);
+            if (withScores)
+            {
+                reply.Double(1 - (distance / 2));
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using AkkaKv.Commands.Handlers.VectorSets.Filtering;
+using AkkaKv.Keyspace.Values.VectorSets;
+
+namespace AkkaKv.Commands.Handlers.VectorSets;
+
+/// <summary>The buffers of the vector set commands. Each thread has its own, and between two commands they hold nothing that affects the second.</summary>
+internal sealed class VectorWorkspace
+{
+    private float[] _input = [];
+    private float[] _projected = [];
+
+    private VectorWorkspace() => Evaluator = new FilterEvaluator(Filter);
+
+    [field: ThreadStatic]
+    public static VectorWorkspace OfThread => field ??= new VectorWorkspace();
+
+    public FilterProgram Filter { get; } = new();
+
+    public FilterEvaluator Evaluator { get; }
+
+    /// <summary>The ranks that VRANDMEMBER has drawn.</summary>
+    public HashSet<int> Drawn { get; } = [];
+
+    /// <summary>Room for a vector. A command has one at a time.</summary>
+    public Span<float> Vector(int dimensions) => Room(ref _input, dimensions);
+
+    public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)
+    {
+        Span<float> projected = Room(ref _projected, dimensions);
+        Projection.Apply(vector, projected);
+        return projected;
+    }
+
+    private static Span<float> Room(ref float[] buffer, int length)
+    {
+        buffer = buffer.Length < length ? new float[length] : buffer;
+        return buffer.AsSpan(0, length);
+    }
+}
