@@ -50,8 +50,11 @@ internal sealed class NewerForms(Dialect dialect)
         {
             "HSETEX" or "HGETEX" or "HGETDEL" or "MSETEX" => _isRedis8 || _isValkey9,
             "DELEX" or "INCREX" or "XDELEX" or "XACKDEL" => _isRedis8,
-            "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" or "VADD" or "VREM" or "VSETATTR" => _isRedis8,
+            "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" => _isRedis8,
             "DELIFEQ" => _isValkey9,
+
+            // The source of a slot move sends a large vector set like this, and the target passes it on.
+            "VLOAD" => dialect == Dialect.Current,
             _ => true,
         };
         UnknownOption = isKnown ? null : "";

@@ -20,8 +20,12 @@ internal static class ReplicaDialect
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets])];
+
     private static readonly string[][] Questions =
-        [["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], .. BuiltInModule.All.Select(module => new[] { module.NewestCommand })];
+    [
+        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand], .. LoadedModules.Select(module => new[] { module.NewestCommand }),
+    ];
 
     /// <summary>The dialect by the handshake alone; null for a Redis, which has to be asked.</summary>
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
@@ -38,7 +42,7 @@ internal static class ReplicaDialect
         _ => null,
     };
 
-    /// <summary>The dialect of a Redis that could not be asked. No version implies modules, so it is taken to have none.</summary>
+    /// <summary>The dialect of a Redis that could not be asked. No version implies modules, so it is taken to have none; only 8.8, if assumed, has vector sets.</summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -59,17 +63,20 @@ internal static class ReplicaDialect
 
     /// <summary>The dialect of a Redis that has given these replies to <see cref="Ask"/>; null if they are not usable.</summary>
     public static Dialect? OfReplies(IReadOnlyList<byte[]> replies) =>
-        replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, ..] && MayBeRedisReplica(foreign, wait)
-            ? Of(Knows(fields), Knows(streams), replies.TakeLast(BuiltInModule.All.Count).All(reply => KnowsModuleCommand(reply)))
+        replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..] && MayBeRedisReplica(foreign, wait)
+            ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
             : null;
 
     /// <summary>Behind a tunnel another server may answer on that port, even this node. No Redis knows DELIFEQ, and only a master executes WAIT.</summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
-    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasModules) => (knowsFieldExpiry, knowsStreamState) switch
+    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) => (knowsFieldExpiry, knowsStreamState) switch
     {
         (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
-        (true, false) => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
+
+        // Redis 8 can be built without vector sets. It then gets what 7.4 gets.
+        (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
+        (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
         (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
         _ => null,
     };

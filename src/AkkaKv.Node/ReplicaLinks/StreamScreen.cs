@@ -23,6 +23,7 @@ internal sealed class StreamScreen(Dialect dialect)
     private readonly byte[] _name = new byte[NewerForms.WordLengthMax];
     private readonly byte[] _word = new byte[NewerForms.WordLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
+    private readonly byte[] _head = new byte[Dialects.PayloadHeadLength];
     private List<byte>? _libraries;
     private int _nameLength;
     private int _wordLength;
@@ -115,14 +116,16 @@ internal sealed class StreamScreen(Dialect dialect)
         (_index, _wordLength) = (_index + 1, 0);
     }
 
-    /// <summary>Judges a payload by its type, which is its first byte, and by the low byte of the version in its footer.</summary>
+    /// <summary>Judges a payload by its type, which is in its first bytes, and by the low byte of the version in its footer.</summary>
     private void ReadPayload(ReadOnlySpan<byte> content, long offset)
     {
         var versionAt = _length - FooterLength - offset;
-        if (offset == 0 && !dialect.Reads(content[0]))
+        var head = _head.AsSpan(0, (int)Math.Min(_length, _head.Length));
+        var completesHead = offset < head.Length && offset + Keep(content, head[(int)offset..]) == head.Length;
+        if (completesHead && !dialect.Reads(head))
         {
-            var feature = Dialects.FeatureOf(content[0]);
-            Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {content[0]}" : null);
+            var feature = Dialects.FeatureOfPayload(head);
+            Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {head[0]}" : null);
         }
         else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
         {
@@ -149,8 +152,8 @@ internal sealed class StreamScreen(Dialect dialect)
 
     private ValueFeature FeatureOfCommand()
     {
-        if (CommandTable.Default.Find(Name)?.Module is not null)
-            return ValueFeature.ModuleType;
+        if (CommandTable.Default.Find(Name)?.Module is { } module)
+            return module == BuiltInModule.VectorSets ? ValueFeature.VectorSet : ValueFeature.ModuleType;
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
             return ValueFeature.FieldExpiry;
         return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Keyspace;
@@ -12,10 +13,10 @@ public enum Dialect
     /// <summary>Everything: this version.</summary>
     Current,
 
-    /// <summary>Every key of the core's types, but no library that is written for Valkey.</summary>
+    /// <summary>Every key of the core's types and vector sets, but no library that is written for Valkey.</summary>
     Redis88,
 
-    /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4 to 8.6, and older releases of ours.</summary>
+    /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4, and older releases of ours.</summary>
     Redis74,
 
     /// <summary>Neither: Redis 7.0 and 7.2, and Valkey before 9.</summary>
@@ -27,7 +28,7 @@ public enum Dialect
     /// <summary>Everything but the types of modules: the releases of ours before those were built in.</summary>
     CurrentWithoutModules,
 
-    /// <summary><see cref="Redis88"/> with all the modules that are built in here.</summary>
+    /// <summary><see cref="Redis88"/> with the modules ReJSON and bf.</summary>
     Redis88WithModules,
 
     /// <summary><see cref="Redis74"/> with those modules.</summary>
@@ -35,6 +36,12 @@ public enum Dialect
 
     /// <summary><see cref="Redis70"/> with those modules.</summary>
     Redis70WithModules,
+
+    /// <summary><see cref="Redis74"/> with vector sets: Redis 8.0 to 8.6.</summary>
+    Redis80,
+
+    /// <summary><see cref="Redis80"/> with ReJSON and bf.</summary>
+    Redis80WithModules,
 }
 
 /// <summary>What a value can have that Redis 7.0 does not know.</summary>
@@ -52,8 +59,11 @@ public enum ValueFeature
     /// <summary>Not of a value: a library of functions that registers them through Valkey's global <c>server</c>.</summary>
     ValkeyLibrary,
 
-    /// <summary>A type that Redis has as a module.</summary>
+    /// <summary>A type of the modules ReJSON and bf.</summary>
     ModuleType,
+
+    /// <summary>A vector set, which Redis 8 has without loading a module.</summary>
+    VectorSet,
 }
 
 /// <summary>A key that not every server can hold.</summary>
@@ -73,6 +83,7 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
         ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
         ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
         ValueFeature.ModuleType => $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
+        ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 
@@ -101,22 +112,28 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 /// <summary>Which <see cref="Dialect"/> holds which <see cref="ValueFeature"/>.</summary>
 public static class Dialects
 {
+    /// <summary>How many bytes of a payload say what it holds: the type, and for a module's type its id as a number of 64 bits.</summary>
+    public const int PayloadHeadLength = 10;
+
     /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
-    public static bool Holds(this Dialect dialect, ValueFeature feature) => feature == ValueFeature.ModuleType
-        ? dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules
-        : CoreHolds(dialect.Core(), feature);
+    public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
+    {
+        ValueFeature.ModuleType => dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis80WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules,
+        ValueFeature.VectorSet => dialect is Dialect.Current or Dialect.Redis88 or Dialect.Redis88WithModules or Dialect.Redis80 or Dialect.Redis80WithModules,
+        _ => CoreHolds(dialect.Core(), feature),
+    };
 
     /// <summary>The dialect that is the same in everything but modules, and is named without them.</summary>
     public static Dialect Core(this Dialect dialect) => dialect switch
     {
         Dialect.CurrentWithoutModules => Dialect.Current,
         Dialect.Redis88WithModules => Dialect.Redis88,
-        Dialect.Redis74WithModules => Dialect.Redis74,
+        Dialect.Redis80 or Dialect.Redis80WithModules or Dialect.Redis74WithModules => Dialect.Redis74,
         Dialect.Redis70WithModules => Dialect.Redis70,
         _ => dialect,
     };
 
-    /// <summary>The feature of a value that has this type in an RDB or a payload.</summary>
+    /// <summary>The feature of a value that has this type in an RDB or a payload. The type alone does not tell a vector set from the values of other modules.</summary>
     public static ValueFeature FeatureOf(byte rdbType) => rdbType switch
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => ValueFeature.FieldExpiry,
@@ -125,10 +142,16 @@ public static class Dialects
         _ => ValueFeature.None,
     };
 
-    /// <summary>Whether a server of this dialect reads a payload of this type.</summary>
-    public static bool Reads(this Dialect dialect, byte rdbType) => dialect == Dialect.Valkey9
-        ? rdbType is <= ExpiringHashForms.ValkeyType and not RdbValueType.Module
-        : dialect.Holds(FeatureOf(rdbType));
+    /// <summary>The feature of a payload, by its first <see cref="PayloadHeadLength"/> bytes.</summary>
+    public static ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
+        head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id] && ValueTypes.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
+            ? ValueFeature.VectorSet
+            : FeatureOf(head[0]);
+
+    /// <summary>Whether a server of this dialect reads a payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
+    public static bool Reads(this Dialect dialect, ReadOnlySpan<byte> head) => dialect == Dialect.Valkey9
+        ? head[0] is <= ExpiringHashForms.ValkeyType and not RdbValueType.Module
+        : dialect.Holds(FeatureOfPayload(head));
 
     /// <summary>Whether a server of this dialect reads a payload with this version in its footer. After 11, Valkey continues with 80.</summary>
     public static bool ReadsVersion(this Dialect dialect, int rdbVersion) => dialect.Core() switch
@@ -141,7 +164,7 @@ public static class Dialects
     };
 
     /// <summary>The feature of the value that an entry has now.</summary>
-    public static ValueFeature FeatureOf(Entry entry) => FeatureOf(ValueWriter.TypeOf(entry));
+    public static ValueFeature FeatureOf(Entry entry) => entry.Type == DataType.VectorSet ? ValueFeature.VectorSet : FeatureOf(ValueWriter.TypeOf(entry));
 
     private static bool CoreHolds(Dialect dialect, ValueFeature feature) => feature switch
     {

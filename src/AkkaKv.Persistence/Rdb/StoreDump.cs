@@ -121,7 +121,7 @@ public sealed class StoreDump
                 _writer.ResizeDatabase(_snapshot.KeyCount(database), _snapshot.ExpiringCount(database));
         }
 
-        var feature = Dialects.FeatureOf(type);
+        var feature = key.Type == DataType.VectorSet ? ValueFeature.VectorSet : Dialects.FeatureOf(type);
         if (feature != ValueFeature.None && !HasWritten(feature))
             _newerKeys.Add(new NewerKey(key.Key.ToArray(), feature));
         _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;

@@ -14,9 +14,11 @@ internal static class ConvertCommand
     {
         ["redis-7.0"] = Dialect.Redis70,
         ["redis-7.4"] = Dialect.Redis74,
+        ["redis-8.0"] = Dialect.Redis80,
         ["redis-8.8"] = Dialect.Redis88,
         ["redis-7.0-modules"] = Dialect.Redis70WithModules,
         ["redis-7.4-modules"] = Dialect.Redis74WithModules,
+        ["redis-8.0-modules"] = Dialect.Redis80WithModules,
         ["redis-8.8-modules"] = Dialect.Redis88WithModules,
         ["valkey-9"] = Dialect.Valkey9,
     };

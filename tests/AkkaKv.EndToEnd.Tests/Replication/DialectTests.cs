@@ -163,14 +163,12 @@ public sealed class DialectTests
         Assert.Equal(0, client.Ask("DBSIZE").Integer);
     }
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
-    [InlineData("ARSET unknown 0 x")]
-    [InlineData("VADD unknown VALUES 2 1 2 x")]
-    public async Task A_replica_that_meets_an_unsupported_type_keeps_its_data_until_it_is_told_to_try_again(string command)
+    [RequiresProgram(Peer.Redis88Server)]
+    public async Task A_replica_that_meets_an_unsupported_type_keeps_its_data_until_it_is_told_to_try_again()
     {
         using var master = new RealRedis(Peer.Redis88);
         using var client = master.Connect();
-        Assert.False(client.Ask(command.Split(' ')).IsError);
+        Assert.False(client.Ask("ARSET", "unknown", "0", "x").IsError);
         using var replica = await DataNode.StartAsync();
         await replica.CallAsync("SET", "own", "data");
         await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");

@@ -35,11 +35,19 @@ public sealed class ReplicaDialectTests
 
     [Theory]
     [InlineData(Known, Known, Known, Dialect.Redis88WithModules)]
-    [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", Dialect.Redis74WithModules)]
+    [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", Dialect.Redis80WithModules)]
     [InlineData(Known, Known, Unknown, Dialect.Redis88)]
     [InlineData(Known, Unknown, Known, Dialect.Redis88)]
     public void A_Redis_gets_them_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
-        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", json, bloom }.Select(Encoding.ASCII.GetBytes)]));
+        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
+
+    [Theory]
+    [InlineData(Unknown, Known, Unknown, Dialect.Redis80)]
+    [InlineData(Unknown, Unknown, Unknown, Dialect.Redis74)]
+    [InlineData(Unknown, Unknown, Known, Dialect.Redis74WithModules)]
+    [InlineData(Known, Unknown, Unknown, Dialect.Redis74)]
+    public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, Dialect expected) =>
+        Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]

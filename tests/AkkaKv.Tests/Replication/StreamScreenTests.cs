@@ -7,6 +7,9 @@ namespace AkkaKv.Tests.Replication;
 
 public sealed class StreamScreenTests
 {
+    /// <summary>How Redis 8.8 begins the payload of a vector set.</summary>
+    private const string VectorSetHead = "\u0007\u0081\u00bd\u00e7-\u00a2\u00bb\u001e\u00b4\0";
+
     /// <summary>Arguments that are empty, or look like commands, must not mislead it.</summary>
     private static readonly string Harmless =
         Encode("PING") + Encode("SET", "", "") + Encode("SET", "XNACK", Encode("HPERSIST", "h")) + Encode("RESTORE", "k", "0", "\u0004\u001b") + Encode("HSET", "h", "f", "\u001b");
@@ -25,6 +28,14 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Redis88, "bf.add key x", ValueFeature.ModuleType)]
     [InlineData(Dialect.Redis70, "TDIGEST.CREATE key", ValueFeature.ModuleType)]
     [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0007payload", ValueFeature.ModuleType)]
+    [InlineData(Dialect.CurrentWithoutModules, "VADD key VALUES 1 1 a", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis74WithModules, "vrem key a", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Valkey9, "VSETATTR key a {}", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis74WithModules, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Valkey9, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis80, "RESTORE key 0 \u0007\u0081ReJSONidvalue\n\0checksum", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis88WithModules, "VLOAD key a {} record", ValueFeature.None)]
+    [InlineData(Dialect.Redis80, "XNACK key g FAIL IDS 1 1-1", ValueFeature.StreamState)]
     [InlineData(Dialect.Redis70WithModules, "HPERSIST key FIELDS 1 f", ValueFeature.FieldExpiry)]
     [InlineData(Dialect.Redis74WithModules, "JSON.SET key $ [1] NX FPHA FP16", ValueFeature.None)]
     [InlineData(Dialect.Redis70, "hsetex key KEEPTTL FIELDS 1 f 1", ValueFeature.None)]
@@ -67,6 +78,8 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.Redis74WithModules, "JSON.SET FPHA FPHA 1 NX")]
     [InlineData(Dialect.Redis88WithModules, "JSON.SET key $ [1] FPHA FP16")]
     [InlineData(Dialect.Redis88WithModules, "RESTORE key 0 \u0007value\n\0checksum")]
+    [InlineData(Dialect.Redis80, "VADD key VALUES 1 1 a")]
+    [InlineData(Dialect.Redis88, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum")]
     public void What_the_replica_understands_passes(Dialect dialect, string command)
     {
         var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
