@@ -6,10 +6,12 @@ namespace AkkaKv.Tests.Commands;
 /// <summary>The examples of the manual give the replies that it shows.</summary>
 public sealed class ManualExampleTests
 {
-    [Fact]
-    public void The_page_on_JSON_and_filters_shows_real_replies()
+    [Theory]
+    [InlineData("json-and-filters.md")]
+    [InlineData("vector-sets.md")]
+    public void A_page_shows_real_replies(string name)
     {
-        using var page = new StreamReader(typeof(ManualExampleTests).Assembly.GetManifestResourceStream("json-and-filters.md")!);
+        using var page = new StreamReader(typeof(ManualExampleTests).Assembly.GetManifestResourceStream(name)!);
         string[] lines = page.ReadToEnd().Split('\n');
         using var node = new TestNode();
         var shown = lines.Zip(lines[1..]).Where(pair => pair.First.StartsWith("> ", StringComparison.Ordinal)).ToList();
