@@ -44,29 +44,84 @@ internal readonly struct ModuleFieldWriter(IValueOutput output)
 }
 
 /// <summary>The fields of one value as a file has them, to be taken in order. Taking a field that is not next throws <see cref="InvalidDataException"/>.</summary>
+/// <remarks>A vector set has millions of fields, so they are packed into chunks: the kind, the bits or the length at seven bits a byte, and the text.</remarks>
 /// <param name="version">The version that the file names.</param>
 internal sealed class ModuleFields(int version)
 {
-    private readonly Queue<(ModuleFieldKind Kind, ulong Bits, byte[] Text)> _fields = new();
+    private const int HeadBytesMax = 11;
+    private const int FirstChunkBytes = 128;
+    private const int ChunkBytesMax = 1024 * 1024;
+    private const int MoreBit = 0x80;
+
+    // A chunk is dropped as soon as its last field is taken. Fields are added to the last one, which is not in the queue.
+    private readonly Queue<ReadOnlyMemory<byte>> _fullChunks = new();
+    private byte[] _lastChunk = [];
+    private int _lastLength;
+    private ReadOnlyMemory<byte> _unread;
 
     /// <summary>The version that the file names.</summary>
     public int Version => version;
 
     /// <summary>Whether all fields were taken.</summary>
-    public bool IsEmpty => _fields.Count == 0;
+    public bool IsEmpty => _unread.IsEmpty && _fullChunks.Count == 0 && _lastLength == 0;
 
     /// <summary>Adds a field that was read: a number, the bits of a floating-point number, or a string.</summary>
-    public void Add(ModuleFieldKind kind, ulong bits, ReadOnlySpan<byte> text) =>
-        _fields.Enqueue((kind == ModuleFieldKind.Signed ? ModuleFieldKind.Unsigned : kind, bits, text.ToArray()));
+    public void Add(ModuleFieldKind kind, ulong bits, ReadOnlySpan<byte> text)
+    {
+        if (_lastChunk.Length - _lastLength < HeadBytesMax + text.Length)
+        {
+            var size = Math.Max(HeadBytesMax + text.Length, (int)Math.Clamp(2L * _lastLength, FirstChunkBytes, ChunkBytesMax));
+            EndChunk();
+            _lastChunk = GC.AllocateUninitializedArray<byte>(size);
+        }
 
-    public ulong TakeNumber() => Take(ModuleFieldKind.Unsigned).Bits;
+        _lastChunk[_lastLength++] = (byte)(kind == ModuleFieldKind.Signed ? ModuleFieldKind.Unsigned : kind);
+        var number = kind == ModuleFieldKind.String ? (ulong)text.Length : bits;
+        for (; number >= MoreBit; number >>= 7)
+            _lastChunk[_lastLength++] = (byte)(number | MoreBit);
+        _lastChunk[_lastLength++] = (byte)number;
+        text.CopyTo(_lastChunk.AsSpan(_lastLength));
+        _lastLength += text.Length;
+    }
 
-    public float TakeFloat() => BitConverter.UInt32BitsToSingle((uint)Take(ModuleFieldKind.Float).Bits);
+    public ulong TakeNumber() => Take(ModuleFieldKind.Unsigned);
 
-    public double TakeDouble() => BitConverter.UInt64BitsToDouble(Take(ModuleFieldKind.Double).Bits);
+    public float TakeFloat() => BitConverter.UInt32BitsToSingle((uint)Take(ModuleFieldKind.Float));
 
-    public ReadOnlySpan<byte> TakeString() => Take(ModuleFieldKind.String).Text;
+    public double TakeDouble() => BitConverter.UInt64BitsToDouble(Take(ModuleFieldKind.Double));
 
-    private (ModuleFieldKind Kind, ulong Bits, byte[] Text) Take(ModuleFieldKind kind) =>
-        _fields.TryDequeue(out var field) && field.Kind == kind ? field : throw new InvalidDataException($"a field of the kind {kind} is missing");
+    /// <summary>The text stays valid when further fields are taken.</summary>
+    public ReadOnlySpan<byte> TakeString()
+    {
+        var length = (int)Take(ModuleFieldKind.String);
+        var text = _unread.Span[..length];
+        _unread = _unread[length..];
+        return text;
+    }
+
+    private ulong Take(ModuleFieldKind kind)
+    {
+        if (_unread.IsEmpty)
+        {
+            EndChunk();
+            _fullChunks.TryDequeue(out _unread);
+        }
+
+        var bytes = _unread.Span;
+        if (bytes.IsEmpty || bytes[0] != (byte)kind)
+            throw new InvalidDataException($"a field of the kind {kind} is missing");
+        var (number, length) = (0UL, 1);
+        do
+            number |= (ulong)(bytes[length] & ~MoreBit) << (7 * (length - 1));
+        while (bytes[length++] >= MoreBit);
+        _unread = _unread[length..];
+        return number;
+    }
+
+    private void EndChunk()
+    {
+        if (_lastLength > 0)
+            _fullChunks.Enqueue(_lastChunk.AsMemory(0, _lastLength));
+        (_lastChunk, _lastLength) = ([], 0);
+    }
 }
