@@ -126,6 +126,8 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     {
         if (root->Top == null || root->Top->IsFull)
             RaiseTop();
+        var path = stackalloc BranchSlot*[MaxHeight];
+        var height = 0;
         var node = root->Top;
         while (!node->IsLeaf)
         {
@@ -136,14 +138,20 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
                 index = node->ChildFor(bound);
             }
 
-            var branch = node->ChildAt(index);
-            branch->Count++;
-            if (index == 0 && !bound.Follows(&branch->Least))
-                branch->Least = slot;
-            node = branch->Child;
+            path[height++] = node->ChildAt(index);
+            node = node->ChildAt(index)->Child;
         }
 
-        node->Insert(node->Below(bound), slot);
+        // Only now, because making room may run out of memory.
+        var place = node->Below(bound);
+        while (height-- > 0)
+        {
+            path[height]->Count++;
+            if (place == 0 && !bound.Follows(&path[height]->Least))
+                path[height]->Least = slot;
+        }
+
+        node->Insert(place, slot);
         root->Count++;
     }
 
