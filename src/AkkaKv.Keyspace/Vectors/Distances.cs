@@ -20,7 +20,11 @@ internal static unsafe class Distances
         float distance;
         if (format.Quantization == Quantization.Q8)
         {
-            distance = 1 - (Dot((sbyte*)left, (sbyte*)right, format.Dimensions) * (leftRange / VectorFormat.Q8Max * (rightRange / VectorFormat.Q8Max)));
+            float dot = Dot((sbyte*)left, (sbyte*)right, format.Dimensions);
+            var scale = leftRange / VectorFormat.Q8Max * (rightRange / VectorFormat.Q8Max);
+
+            // Redis rounds once where it uses vector instructions, and twice for shorter vectors.
+            distance = format.Dimensions >= Vector256<sbyte>.Count ? MathF.FusedMultiplyAdd(-dot, scale, 1) : 1 - (dot * scale);
             distance = distance < 0 ? 0 : distance > Farthest ? Farthest : distance;
         }
         else if (format.Quantization == Quantization.None)

@@ -64,8 +64,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
                 continue;
             var search = GraphSearch.Current;
             var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
-            if (start != node)
-                Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
+            Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
         }
     }
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset", 0), IStructureOperations
 {
     // A set that takes more memory is moved an element at a time: RESTORE cannot carry every set, and holds up the target while it loads one.
-    private const long RestoredBytesMax = 16 * 1024 * 1024;
+    private const long RestoredBytesMax = 64 * 1024 * 1024;
 
     public override DataType Type => DataType.VectorSet;
 
@@ -39,7 +39,7 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    /// <summary>Leaves out the graph and M's effect on it: Redis draws levels at random, so equal sets are linked differently.</summary>
+    /// <summary>Leaves out the graph: Redis draws levels at random, so equal sets are linked differently.</summary>
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
         var set = entry.ReadVectorSet();
