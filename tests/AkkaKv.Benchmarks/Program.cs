@@ -13,6 +13,7 @@ using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.Router;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
+using AkkaKv.Benchmarks.Vectors;
 using BenchmarkDotNet.Running;
 
 const string usage =
@@ -26,6 +27,7 @@ const string usage =
     {LatencyOptions.Usage}
     {MemoryOptions.Usage}
     {DocumentOptions.Usage}
+    {VectorOptions.Usage}
     {FootprintOptions.Usage}
     {StartOptions.Usage}
     {CacheOptions.Usage}
@@ -56,6 +58,7 @@ try
         ["latency", .. var rest] => LatencyComparison.Execute(LatencyOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
         ["documents", .. var rest] => DocumentComparison.Execute(DocumentOptions.Parse(rest)),
+        ["vectors", .. var rest] => VectorComparison.Execute(VectorOptions.Parse(rest)),
         ["rest", .. var rest] => RestProbe.Execute(FootprintOptions.Parse(rest)),
         ["pauses", .. var rest] => PauseProbe.Execute(FootprintOptions.Parse(rest)),
         ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),

@@ -74,10 +74,11 @@ internal sealed class RespConnection : IDisposable
     public void Fill(Dataset data) =>
         SendMany(data.KeyCount, (request, i) => request.Add("SET"u8).Add(data.Key(i)).Add(data.Value));
 
-    /// <summary>Sends numbered requests, many at a time, and awaits their replies, which must be lines or bulk strings.</summary>
+    /// <summary>Sends numbered requests, many at a time, and awaits their replies.</summary>
     /// <param name="count">How many.</param>
     /// <param name="write">Adds the arguments of one.</param>
-    public void SendMany(int count, Action<RespRequest, int> write)
+    /// <param name="read">Gets the number of each request and its reply. The elements of an array have blanks between them.</param>
+    public void SendMany(int count, Action<RespRequest, int> write, Action<int, string>? read = null)
     {
         // So few that neither side ever waits with full buffers for the other one to read.
         const int batchBytesMax = 128 * 1024;
@@ -93,7 +94,10 @@ internal sealed class RespConnection : IDisposable
 
             _stream.Flush();
             for (var i = first; i < sent; i++)
-                ReadReply();
+            {
+                var reply = ReadReply();
+                read?.Invoke(i, reply);
+            }
         }
     }
 
@@ -102,6 +106,8 @@ internal sealed class RespConnection : IDisposable
         var line = ReadLine();
         if (line.StartsWith('-'))
             throw new InvalidOperationException($"The server answered {line}");
+        if (line.StartsWith('*') && line != "*-1")
+            return string.Join(' ', Enumerable.Range(0, int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture)).Select(_ => ReadReply()));
         if (!line.StartsWith('$') || line == "$-1")
             return line;
         var content = new byte[int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture) + 2];
