@@ -13,6 +13,7 @@ internal static class FuzzTargets
         (DumpTarget.TargetName, () => new DumpTarget()),
         (SketchTarget.TargetName, () => new SketchTarget()),
         (FilterTarget.TargetName, () => new FilterTarget()),
+        (VectorSetTarget.TargetName, () => new VectorSetTarget()),
         (ArchiveTarget.TargetName, () => new ArchiveTarget()),
         (ReplicationTarget.TargetName, () => new ReplicationTarget()),
         (HoconTarget.TargetName, () => new HoconTarget()),
