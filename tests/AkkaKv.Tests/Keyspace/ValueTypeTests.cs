@@ -206,7 +206,7 @@ public sealed class ValueTypeTests : IDisposable
         DataType.CountMin => number == 0 ? $"CMS.INITBYDIM {key} 2000 5" : $"CMS.INCRBY {key} item-{number} 3",
         DataType.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
         DataType.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
-        DataType.VectorSet => $"VADD {key} VALUES 3 {number} 1 {number % 7} e{number} M 4 EF 8",
+        DataType.VectorSet => $"VADD {key} VALUES 3 {(number % 17) - 8} {(number % 19) - 9} {(number % 23) - 11} e{number} M 4 EF 4",
         _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
     };
 

@@ -11,7 +11,7 @@ public sealed class DistanceTests
     [InlineData(Quantization.Binary, 1e-6)]
     public void A_distance_is_one_minus_the_cosine_at_every_length(Quantization quantization, double tolerance)
     {
-        foreach (var dimensions in (int[])[1, 7, 8, 15, 16, 31, 32, 33, 64, 65, 200, VectorSetShape.DimensionsMax])
+        foreach (var dimensions in (int[])[1, 7, 8, 15, 16, 31, 32, 33, 64, 65, 200, 1539])
         {
             using var set = new SampleSet(new VectorSetShape(dimensions, quantization, M: 4));
             var (left, right) = (set.NextVector(), set.NextVector());
@@ -19,7 +19,7 @@ public sealed class DistanceTests
             if (quantization == Quantization.Binary)
                 (left, right) = (Signs(left), Signs(right));
             var cosine = Dot(left, right) / Math.Sqrt(Dot(left, left) * Dot(right, right));
-            Assert.Equal(1 - cosine, set.View.Scan(right, 1).DistanceAt(0), tolerance * (dimensions > 200 ? 10 : 1));
+            Assert.Equal(1 - cosine, set.View.Scan(right, 1).DistanceAt(0), tolerance);
         }
 
         static float[] Signs(float[] vector) => Array.ConvertAll(vector, component => component > 0 ? 1f : -1f);

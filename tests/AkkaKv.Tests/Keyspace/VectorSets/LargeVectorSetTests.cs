@@ -37,7 +37,7 @@ public sealed class LargeVectorSetTests
         Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
         target.Learn(Completed);
 
-        Assert.Contains("cmdstat_vload:calls=200,", target.Do("INFO", "commandstats").Text, StringComparison.Ordinal);
+        Assert.Equal(200, target.Replication.PropagatedBytes.AsSpan().Count("VLOAD"u8));
         Assert.Equal(Dump(set.Entry), Dump(target.Store[0].Find("hello"u8)));
         Assert.Equal(DataDigest.Of(source.Store), DataDigest.Of(target.Store));
     }
