@@ -2,6 +2,9 @@ using System.Text;
 using AkkaKv.EndToEnd.Tests.Differential;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -89,6 +92,28 @@ public sealed class DialectTests
         Assert.Contains("the key \"j\" has a type of the modules", AskForSnapshot(master.Port, redis.Port));
         Assert.Contains("the key \"j\" has a type of the modules", AskForSnapshot(master.Port, valkey.Port, "version", "9.1.0"));
         Assert.False(redis.HasEnded || valkey.HasEnded);
+    }
+
+    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    public async Task A_vector_set_goes_to_Redis_8_and_not_to_Valkey_by_the_stream_a_snapshot_or_a_conversion()
+    {
+        await using var master = await InProcessNode.StartAsync();
+        using var client = new RawConnection(master.Port);
+        using var valkey = new RealRedis(Peer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
+        Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
+
+        client.Ask("VADD", "v", "VALUES", "1", "1", "a");
+        client.Ask("SAVE");
+
+        await Eventually.TrueAsync("the end of the link", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
+        Assert.Contains("the key \"v\" is a vector set", AskForSnapshot(master.Port, valkey.Port, "version", "9.1.0"));
+        Assert.Contains("the key \"v\" is a vector set", Convert(Dialect.Redis74WithModules));
+        Assert.Null(Convert(Dialect.Redis80));
+        using var redis = new RealRedis(Peer.Redis88, "--dir", master.Folder, "--dbfilename", "converted.rdb");
+        Assert.Equal(1, (await RespConnection.OnceAsync(redis.Port, "VCARD", "v")).Integer);
+
+        string? Convert(Dialect dialect) => new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, databaseCount: 16).Convert(
+            Path.Combine(master.Folder, $"127.0.0.1-{master.Port}", "dump.rdb"), Path.Combine(master.Folder, "converted.rdb"), dialect, appendFileName: null);
     }
 
     [RequiresProgram(Peer.Redis88Server)]
