@@ -23,6 +23,7 @@ internal static class FuzzTargets
         (JsonTextTarget.TargetName, () => new JsonTextTarget()),
         (LuaTarget.TargetName, () => new LuaTarget()),
         (JsonPathTarget.TargetName, () => new JsonPathTarget()),
+        (VectorFilterTarget.TargetName, () => new VectorFilterTarget()),
     ];
 
     /// <summary>Their names.</summary>

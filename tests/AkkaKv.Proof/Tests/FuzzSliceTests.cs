@@ -24,6 +24,7 @@ public sealed class FuzzSliceTests
     [InlineData("acl", 1_000)]
     [InlineData("lua", 1_000)]
     [InlineData("jsonpath", 3_000)]
+    [InlineData("vectorfilter", 3_000)]
     public void A_fixed_number_of_inputs_finds_nothing(string name, int inputs)
     {
         using IFuzzTarget target = FuzzTargets.Make(name);

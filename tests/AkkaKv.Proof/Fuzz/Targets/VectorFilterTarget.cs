@@ -1,0 +1,60 @@
+using System.Text;
+using AkkaKv.Commands.Handlers.VectorSets.Filtering;
+
+namespace AkkaKv.Proof.Fuzz.Targets;
+
+/// <summary>A filter of VSIM and, behind a line feed, an element's attributes: refused with a position, or never true together with its negation.</summary>
+internal sealed class VectorFilterTarget : IFuzzTarget
+{
+    public const string TargetName = "vectorfilter";
+
+    private static readonly string[] Operands = [".a", ".b", ".c", "1", "-2.5", "1e3", "'x'", "\"a\\\"\"", "''", "null", "[1, 'x']", "[]"];
+    private static readonly string[] Operators = ["or", "&&", "==", "!=", "<", ">=", "in", "+", "-", "*", "/", "%", "**"];
+    private static readonly string[] Values = ["1", "-2e-3", "\"x\"", "\"1\"", "\"a\\\"\\n\"", "true", "null", "[1, \"\\\\\", [[], 2]]", "{\"a\": \"}\"}"];
+
+    private readonly FilterProgram _program = new();
+    private readonly FilterEvaluator _evaluator;
+
+    public VectorFilterTarget() => _evaluator = new FilterEvaluator(_program);
+
+    /// <inheritdoc/>
+    public string Name => TargetName;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Words => [.. Operands, .. Operators, .. Values, "!", "not ", "(", ")", "[", "]", "{", "}", ",", ":", "\\", "\"", " ", "\n"];
+
+    /// <inheritdoc/>
+    public byte[] Generate(Random random) =>
+        Encoding.UTF8.GetBytes($"{Expression(random, depth: 4)}\n{{{string.Join(", ", "abc".Select(name => $"\"{name}\": {Values[random.Next(Values.Length)]}"))}}}");
+
+    /// <inheritdoc/>
+    public void Run(byte[] input)
+    {
+        int split = input.AsSpan().IndexOf((byte)'\n');
+        byte[] filter = split < 0 ? input : input[..split];
+        byte[] attributes = input[(split + 1)..];
+        if (_program.Compile(filter, out int errorAt) != FilterProblem.None)
+        {
+            if (errorAt < 0 || errorAt > filter.Length)
+                throw new FuzzFindingException("the error is outside of the filter");
+            return;
+        }
+
+        bool matches = _evaluator.Accepts(attributes);
+        FilterProblem problem = _program.Compile([.. "!("u8, .. filter, .. ")"u8], out _);
+        if (problem == FilterProblem.Syntax)
+            throw new FuzzFindingException("a filter cannot be negated");
+        if (problem == FilterProblem.None && _evaluator.Accepts(attributes) && matches)
+            throw new FuzzFindingException("a filter and its negation are both true");
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _evaluator.Trim();
+
+    private static string Expression(Random random, int depth) => random.Next(depth == 0 ? 1 : 5) switch
+    {
+        0 => Operands[random.Next(Operands.Length)],
+        1 => $"{(random.Next(2) == 0 ? "!" : "")}({Expression(random, depth - 1)})",
+        _ => $"{Expression(random, depth - 1)} {Operators[random.Next(Operators.Length)]} {Expression(random, depth - 1)}",
+    };
+}
