@@ -50,6 +50,7 @@ internal enum ModuleKind
     CountMin,
     TopK,
     TDigest,
+    VectorSet,
 }
 
 /// <summary>Which clients a world has, and how busy they are.</summary>

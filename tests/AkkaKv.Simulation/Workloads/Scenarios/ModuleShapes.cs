@@ -2,7 +2,7 @@ using static AkkaKv.Simulation.Workloads.Request;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The commands of the clients that keep JSON documents, filters and sketches. Filters and sketches are tiny, so that they grow, collide and compress within a few writes.</summary>
+/// <summary>The commands of the clients that keep JSON documents, filters, sketches and vector sets. Filters and sketches are tiny, so that they grow, collide and compress within a few writes.</summary>
 internal static class ModuleShapes
 {
     private const string CountAndLog = """
@@ -56,6 +56,8 @@ internal static class ModuleShapes
         _ => Write(["TDIGEST.ADD", draw.Key, .. Enumerable.Range(0, 1 + (int)draw.Roll(12)).Select(_ => $"{draw.Amount}.1")]),
     });
 
+    private static readonly DataShape[] VectorSets = [VectorSet([], ["Q8"]), VectorSet(["REDUCE", "3"], ["NOQUANT", "M", "4"])];
+
     public static DataShape[] Of(ModuleKind kind) => kind switch
     {
         ModuleKind.SmallJson => [SmallDocument],
@@ -65,6 +67,7 @@ internal static class ModuleShapes
         ModuleKind.CountMin => [CountMin],
         ModuleKind.TopK => [TopK],
         ModuleKind.TDigest => [TDigest],
+        ModuleKind.VectorSet => VectorSets,
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -79,6 +82,9 @@ internal static class ModuleShapes
 
         // The rank of a value above all others is the number of observations.
         "tdigest" => [Read("TDIGEST.RANK", key, "500", "2000"), Read("TDIGEST.QUANTILE", key, "0", "0.5", "0.9"), Read("DUMP", key)],
+
+        // Only what does not depend on the graph, which may be linked differently after a load.
+        "vectorset" => [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
         _ => null,
     };
 
@@ -92,6 +98,20 @@ internal static class ModuleShapes
             1 => DataShapes.ChangeExpiry(draw),
             _ => write(draw),
         });
+
+    private static DataShape VectorSet(string[] projection, string[] options) => new(["vectorset"], draw =>
+    {
+        string[] add = ["VADD", draw.Key, .. projection, "VALUES", "4", .. Enumerable.Range(0, 4).Select(_ => $"{draw.Roll(2000) - 1000}.1"), Item(draw), .. options];
+        var attributes = $$"""{"value":"{{draw.Value}}"}""";
+        return draw.Roll(12) switch
+        {
+            0 => DataShapes.ChangeExpiry(draw),
+            1 or 2 => Write("VREM", draw.Key, Item(draw)),
+            3 or 4 => Write("VSETATTR", draw.Key, Item(draw), attributes),
+            < 8 => Write([.. add, "SETATTR", attributes]),
+            _ => Write(add),
+        };
+    });
 
     private static DataShape Document(int records, int textLength) => Created(["json"], (_, key) => ["JSON.SET", key, "$", FirstText(records), "NX"], draw =>
     {
