@@ -45,13 +45,13 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [InlineData("SpuriousEvent", "KeyspaceEvents", "events")]
     public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) => Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
 
-    /// <summary>Adding to a Bloom filter twice is the same as doing it once.</summary>
+    /// <summary>Adding to a Bloom filter or a vector set twice is the same as doing it once.</summary>
     [Fact]
     public void A_lost_or_doubled_write_is_noticed_in_documents_filters_and_sketches() => Assert.All(Enum.GetValues<ModuleKind>(), kind =>
     {
         var options = new WorkloadOptions { Kinds = [], ModuleKinds = [kind] };
         Assert.Equal("keys", FirstViolation("LostWrite", options, keepsWrites: true)?.Checker);
-        Assert.Equal(kind == ModuleKind.Bloom ? null : "keys", FirstViolation("ExecutedTwice", options, keepsWrites: true)?.Checker);
+        Assert.Equal(kind is ModuleKind.Bloom or ModuleKind.VectorSet ? null : "keys", FirstViolation("ExecutedTwice", options, keepsWrites: true)?.Checker);
     });
 
     [Theory]
