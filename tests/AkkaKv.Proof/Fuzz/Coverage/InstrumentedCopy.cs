@@ -20,6 +20,7 @@ internal sealed class InstrumentedCopy : IDisposable
         }
         foreach (var name in Instrumented)
             Fuzzer.Instrument(Path.Combine(_directory.FullName, $"{name}.dll"), _ => true, Options.Value);
+        Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal), Options.Value);
     }
 
     /// <summary>Where a file of this program is in the copy.</summary>

@@ -53,6 +53,7 @@ internal sealed class SketchTarget : IFuzzTarget
     {
         Database.Remove("key"u8);
         Database.Remove("copy"u8);
+        _store.ReclaimSome(int.MaxValue);
         if (input.Length < FooterSize || !DumpPayload.TryLoad(input, Database, "key"u8))
         {
             Require(Database.Count == 0, "refused, and a key is left");
