@@ -24,7 +24,6 @@ public sealed class BuiltInModule
         Options = "handle-io-errors|handle-repl-async-load",
         NewestCommand = "VSETATTR",
         HasUpperCaseNames = true,
-        HasCategories = false,
     };
 
     /// <summary>The table of modules.</summary>
@@ -68,9 +67,6 @@ public sealed class BuiltInModule
 
     /// <summary>Whether Redis shows the names of its commands in upper case, in errors, COMMAND and INFO.</summary>
     internal bool HasUpperCaseNames { get; private init; }
-
-    /// <summary>False if Redis has its commands in no ACL category but <c>@all</c>. Then only a row that names a category has those of its flags.</summary>
-    internal bool HasCategories { get; private init; } = true;
 
     internal IReadOnlyList<CommandRow> Rows { get; }
 

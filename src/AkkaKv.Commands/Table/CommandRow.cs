@@ -136,11 +136,6 @@ public sealed class CommandRow
     {
         get
         {
-            if (Module is { HasCategories: false } && Categories == AclCategories.None)
-            {
-                return AclCategories.None;
-            }
-
             AclCategories all = Categories;
             all |= Has(CommandFlags.Write) ? AclCategories.Write : 0;
             all |= Has(CommandFlags.ReadOnly) && (all & AclCategories.Scripting) == 0 ? AclCategories.Read : 0;

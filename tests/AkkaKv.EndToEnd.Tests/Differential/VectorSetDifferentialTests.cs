@@ -39,7 +39,7 @@ public sealed class VectorSetDifferentialTests
 
         var names = theirs.Ask("COMMAND", "LIST", "FILTERBY", "MODULE", "vectorset").Items.Select(name => name.Text).ToArray();
         Assert.Equal(13, names.Length);
-        AssertAlike(theirs, ours, ["COMMAND", "INFO", .. names]);
+        Assert.Equal(Descriptions(theirs, names), Descriptions(ours, names));
         var random = new Random(version);
         for (var step = 0; step < 700; step++)
         {
@@ -166,6 +166,13 @@ public sealed class VectorSetDifferentialTests
                 AssertAlike(expected, actual, ["VEMB", key, element.Text]);
             Assert.All((RawConnection[])[expected, actual], server => Assert.Equal(5, server.Ask("VSIM", key, "ELE", elements[0].Text, "COUNT", "5").Items.Count));
         }
+    }
+
+    /// <summary>COMMAND INFO without the ACL categories, which Redis does not give these commands.</summary>
+    private static string[] Descriptions(RawConnection connection, string[] names)
+    {
+        const int Categories = 6;
+        return [.. connection.Ask(["COMMAND", "INFO", .. names]).Items.Select(command => string.Join(' ', command.Items.Where((_, index) => index != Categories)))];
     }
 
     private static void AssertAlike(RawConnection expected, RawConnection actual, string[] request)

@@ -43,7 +43,7 @@ public sealed class CommandTableTests
             Assert.Equal(row.Name.ToLowerInvariant(), row.Name);
             Assert.True(row.Complexity == "" || row.Complexity.StartsWith("O("), row.FullName + ": " + row.Complexity);
             Assert.False(row.Has(CommandFlags.Write) && row.Has(CommandFlags.ReadOnly), row.FullName);
-            Assert.True((row.AllCategories & (AclCategories.Fast | AclCategories.Slow)) != 0 || row.Module is { HasCategories: false }, row.FullName);
+            Assert.True((row.AllCategories & (AclCategories.Fast | AclCategories.Slow)) != 0, row.FullName);
         }
     }
 

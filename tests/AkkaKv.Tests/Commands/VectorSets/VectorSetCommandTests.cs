@@ -198,11 +198,13 @@ public sealed class VectorSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_commands_are_in_no_category_and_obey_rules_that_name_them()
+    public void A_user_who_may_not_write_cannot_change_a_set()
     {
-        _node.Line("ACL SETUSER u ~* +@read +@write +@fast +@slow +vsim");
+        _node.Line("ACL SETUSER u ~* +@all -@write");
         Assert.Equal("OK", _node.Line("ACL DRYRUN u VSIM k ELE a"));
-        Assert.Contains("no permissions to run the 'VCARD' command", _node.Line("ACL DRYRUN u VCARD k"));
+        Assert.All(
+            (string[])["VADD k VALUES 1 1 a", "VREM k a", "VSETATTR k a {}"],
+            request => Assert.Contains("no permissions to run", _node.Line($"ACL DRYRUN u {request}")));
     }
 
     private static OwnedArguments Request(string line) => new([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]);
