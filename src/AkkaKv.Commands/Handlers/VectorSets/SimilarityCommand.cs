@@ -42,8 +42,13 @@ internal static class SimilarityCommand
         int ef = (int)Math.Clamp(options.Ef, count, set.Count);
         long effort = options.Effort > 0 ? options.Effort : (long)count * EffortPerResult;
         FilterEvaluator? filter = options.HasFilter ? VectorWorkspace.OfThread.Evaluator : null;
-        Reply(context.Reply, options.IsExact ? set.Scan(query, count, filter) : set.Search(query, ef, filter, effort), options);
+        filter?.Begin(set.Count);
+        VectorMatches matches = options.IsExact ? set.Scan(query, count, filter) : set.Search(query, ef, filter, effort);
         filter?.Trim();
+        if (context.Require(filter is not { IsExhausted: true }, "ERR FILTER expression takes too many steps"u8))
+        {
+            Reply(context.Reply, matches, options);
+        }
     }
 
     private static bool TryReadQuery(CommandContext context, scoped VectorSetView set, scoped ref int index, out Span<float> query)

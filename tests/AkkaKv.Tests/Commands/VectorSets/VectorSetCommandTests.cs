@@ -198,6 +198,19 @@ public sealed class VectorSetCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_filter_that_would_stall_the_node_is_given_up()
+    {
+        for (int element = 0; element < 20; element++)
+        {
+            _node.Line($"VADD slow VALUES 2 1 {element} e{element} SETATTR {{}}");
+        }
+
+        string filter = $"'{new string('a', 20_000)}b' in '{new string('c', 44_000)}'";
+        Assert.Equal("(error) ERR FILTER expression takes too many steps", _node.Ask("VSIM", "slow", "ELE", "e0", "FILTER", filter, "TRUTH"));
+        Assert.Equal("[\"e0\"]", _node.Line("VSIM slow ELE e0 FILTER 1 COUNT 1"));
+    }
+
+    [Fact]
     public void A_user_who_may_not_write_cannot_change_a_set()
     {
         _node.Line("ACL SETUSER u ~* +@all -@write");

@@ -14,15 +14,27 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     // There is an operator between any two operands.
     private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
 
+    // A step is an operation, a comparison or some bytes that are searched, and takes a few nanoseconds.
+    private const long StepsBase = 1 << 26;
+    private const int StepsPerElement = 1024;
+    private const int BytesPerStep = 16;
+
     private readonly FilterValue[] _fields = new FilterValue[OperandsMax];
     private readonly FilterValue[] _stack = new FilterValue[OperandsMax];
     private byte[] _unescaped = [];
     private int _unescapedLength;
+    private long _stepsLeft = StepsBase;
+
+    /// <summary>Whether the search has used up its steps. No element has been accepted since, so its result is wrong.</summary>
+    public bool IsExhausted => _stepsLeft < 0;
+
+    /// <summary>Begins a search in a set of so many elements.</summary>
+    public void Begin(long elements) => _stepsLeft = StepsBase + (elements * StepsPerElement);
 
     /// <summary>Whether the filter is true of these attributes. It never is if one of its fields is missing or an object, even behind an <c>or</c>.</summary>
     public bool Accepts(ReadOnlySpan<byte> attributes)
     {
-        if (!TryReadFields(attributes))
+        if (!TrySpend(program.Steps.Length * (1L + (attributes.Length / BytesPerStep / BytesPerStep))) || !TryReadFields(attributes))
         {
             return false;
         }
@@ -68,6 +80,8 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         FilterSymbol.Power => FilterValue.Of(Math.Pow(left, right)),
         _ => throw new ArgumentOutOfRangeException(nameof(operation)),
     };
+
+    private bool TrySpend(long steps) => (_stepsLeft -= steps) >= 0;
 
     private bool TryReadFields(ReadOnlySpan<byte> json)
     {
@@ -127,9 +141,10 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>An item of a list, or a part of a string.</summary>
     private bool IsIn(in FilterValue wanted, in FilterValue whole, ReadOnlySpan<byte> json) => whole.Kind switch
     {
-        FilterValueKind.LiteralList => IsAmong(wanted, program.Items.Slice(whole.Start, whole.Length), json),
-        FilterValueKind.AttributeList => IsInArray(wanted, whole.Start, json),
-        _ => wanted.IsText && whole.IsText && TextOf(whole, json).IndexOf(TextOf(wanted, json)) >= 0,
+        FilterValueKind.LiteralList => TrySpend(whole.Length) && IsAmong(wanted, program.Items.Slice(whole.Start, whole.Length), json),
+        FilterValueKind.AttributeList => TrySpend(whole.Length) && IsInArray(wanted, whole.Start, json),
+        _ => wanted.IsText && whole.IsText && TrySpend((long)whole.Length / BytesPerStep * (1 + (wanted.Length / BytesPerStep)))
+            && TextOf(whole, json).IndexOf(TextOf(wanted, json)) >= 0,
     };
 
     private bool IsAmong(in FilterValue wanted, ReadOnlySpan<FilterValue> items, ReadOnlySpan<byte> json)
