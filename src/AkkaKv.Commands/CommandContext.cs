@@ -228,10 +228,13 @@ public sealed class CommandContext
     /// Instead of the running command another one of <paramref name="argumentCount"/> arguments is propagated, the name included; give them by
     /// <see cref="PropagateArgument(ReadOnlySpan{byte})"/>. May be called several times: the commands then stand in one transaction. Call it only when something changed.
     /// </summary>
-    public void PropagateInstead(int argumentCount)
+    public void PropagateInstead(int argumentCount) => PropagateInstead(Database, argumentCount);
+
+    /// <summary>As <see cref="PropagateInstead(int)"/>, in another database.</summary>
+    public void PropagateInstead(Database database, int argumentCount)
     {
         Engine.Propagation.Suppress();
-        Engine.Propagation.Add(Database.Index, argumentCount);
+        Engine.Propagation.Add(database.Index, argumentCount);
     }
 
     /// <summary>The next argument of what <see cref="PropagateInstead(int)"/> began.</summary>

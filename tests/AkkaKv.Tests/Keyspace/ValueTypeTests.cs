@@ -80,6 +80,27 @@ public sealed class ValueTypeTests : IDisposable
     }
 
     [Theory]
+    [MemberData(nameof(Types))]
+    public void A_copy_reaches_a_replica_by_a_command_that_Redis_has_for_the_type(DataType type)
+    {
+        using var replica = new TestNode();
+        Fill(type, Small);
+        Run("PEXPIRE hello 100000");
+        Assert.True(DumpPayload.TryLoad(DumpPayload.Create(Value, compress: false).Span, replica.Store[0], "hello"u8));
+        replica.Store[0].SetExpiry("hello"u8, Value.ExpireAtMs);
+        _node.Replication.DropPropagated();
+
+        Run("COPY hello copy DB 2");
+
+        var (stream, commands) = (_node.Replication.TakeStream(), new RequestBatch());
+        Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(stream, 0, stream.Length, commands, out _));
+        Assert.Equal(type <= DataType.Json ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
+        for (var index = 0; index < commands.Count; index++)
+            replica.Engine.Execute(replica.Client.Session, commands[index], replica.NowMs);
+        Assert.Equal(DataDigest.Of(_node.Store), DataDigest.Of(replica.Store));
+    }
+
+    [Theory]
     [MemberData(nameof(Values))]
     public void What_a_value_measures_is_what_its_removal_frees(DataType type, int size)
     {

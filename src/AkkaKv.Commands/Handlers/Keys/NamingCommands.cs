@@ -106,8 +106,14 @@ internal static class NamingCommands
             return;
         }
 
+        if (!CopyAsRestore.TryPrepare(context, context.Database.Find(from), out ReadOnlyMemory<byte> payload))
+        {
+            return;
+        }
+
         DataType? before = context.TypeAt(target, to);
         context.Database.CopyTo(from, target, to);
+        CopyAsRestore.Propagate(context, target, to, payload.Span);
         if (isThere)
         {
             // Redis removes what is there, so that the key is a new one.

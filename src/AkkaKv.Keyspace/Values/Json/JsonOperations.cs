@@ -22,6 +22,8 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
 
     public override int Version => CborVersion;
 
+    public override bool IsCopiedByRedis => true;
+
     public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
     {
         if (fields.Version < TextAndIndexVersion)

@@ -19,6 +19,9 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>TYPE answers the name in files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
 
+    /// <summary>A module must provide for COPY itself, and most do not.</summary>
+    public override bool IsCopiedByRedis => false;
+
     /// <summary>OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
 

@@ -20,6 +20,9 @@ public abstract class TypeOperations
     /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
     public abstract ReadOnlySpan<byte> Name { get; }
 
+    /// <summary>Whether Redis's COPY takes values of this type. If not, a Redis that replicates this server or loads its append-only file would skip the command.</summary>
+    public virtual bool IsCopiedByRedis => true;
+
     /// <summary>The number that Redis has for the type in memory; a value's digest begins with it.</summary>
     internal abstract uint RedisNumber { get; }
 

@@ -1,0 +1,48 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Commands.Handlers.Keys;
+
+/// <summary>Propagates the COPY of a value that Redis cannot copy as a RESTORE. A Redis replica would skip the COPY, and still confirm it.</summary>
+internal static class CopyAsRestore
+{
+    // Half of what an argument may have, since the saved form can be larger than the value.
+    private const long ValueBytesMax = Database.MaxLength / 2;
+
+    /// <summary>Dumps the source if that is needed, and leaves the payload empty otherwise. False: it is too large, and the error is written.</summary>
+    public static bool TryPrepare(CommandContext context, Entry source, out ReadOnlyMemory<byte> payload)
+    {
+        payload = default;
+        if (ValueTypes.Of(source.Type).IsCopiedByRedis || context.IsFromMaster)
+        {
+            return true;
+        }
+
+        if (source.MemoryUsage <= ValueBytesMax && (payload = DumpPayload.Create(source, compress: true)).Length <= Database.MaxLength)
+        {
+            return true;
+        }
+
+        context.Reply.Error("ERR not supported for this module key: it has more than 256 MB"u8);
+        return false;
+    }
+
+    /// <summary>After the copy was made. Does nothing without a payload.</summary>
+    public static void Propagate(CommandContext context, Database target, ReadOnlySpan<byte> key, ReadOnlySpan<byte> payload)
+    {
+        if (payload.IsEmpty)
+        {
+            return;
+        }
+
+        long expireAtMs = target.Find(key).ExpireAtMs;
+        context.PropagateInstead(target, 6);
+        context.PropagateArgument("RESTORE"u8);
+        context.PropagateArgument(key);
+        context.PropagateArgument(expireAtMs == Database.NoExpiry ? 0 : expireAtMs);
+        context.PropagateArgument(payload);
+        context.PropagateArgument("REPLACE"u8);
+        context.PropagateArgument("ABSTTL"u8);
+    }
+}
