@@ -40,6 +40,7 @@ internal sealed class VectorFilterTarget : IFuzzTarget
             return;
         }
 
+        _evaluator.Begin(elements: 2);
         bool matches = _evaluator.Accepts(attributes);
         FilterProblem problem = _program.Compile([.. "!("u8, .. filter, .. ")"u8], out _);
         if (problem == FilterProblem.Syntax)
