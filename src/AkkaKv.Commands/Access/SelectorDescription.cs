@@ -66,17 +66,19 @@ internal static class SelectorDescription
 
         foreach (CommandRow row in selector.Table.RowsAndSubcommands)
         {
+            // Rules that are kept as given are in lower case, and both forms must read back to the same text.
+            string name = row.FullName.ToLowerInvariant();
             bool isAllowed = wanted.Contains(row);
             if (isAllowed != reached.Contains(row))
             {
-                rules.Append(' ').Append(isAllowed ? '+' : '-').Append(row.FullName);
+                rules.Append(' ').Append(isAllowed ? '+' : '-').Append(name);
                 reached.Set(row, isAllowed);
                 namesLater |= IsLater(row);
             }
 
             foreach (string argument in isAllowed ? [] : wanted.FirstArguments(row))
             {
-                rules.Append(" +").Append(row.FullName).Append('|').Append(argument);
+                rules.Append(" +").Append(name).Append('|').Append(argument);
             }
         }
 
