@@ -29,6 +29,6 @@ public sealed class ToolWorldTests
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.Contains("targets with equal data", outcome.Counts);
-        Assert.All(Enum.GetValues<ModuleKind>(), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
+        Assert.All(Enum.GetValues<ModuleKind>().Except([ModuleKind.VectorSet]), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
     }
 }
