@@ -13,8 +13,10 @@ public sealed class AccessDifferentialTests
     private const int StepsPerSeed = 1500;
 
     /// <summary>Commands of later versions and of modules, which this Redis does not show.</summary>
-    private static readonly HashSet<string> LaterCommands =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is not null || Version.Parse(row.Since) > new Version(7, 0, 15)).Select(row => row.FullName)];
+    private static readonly HashSet<string> LaterCommands = CommandTable.Default.RowsAndSubcommands
+        .Where(row => row.Module is not null || Version.Parse(row.Since) > new Version(7, 0, 15))
+        .Select(row => row.FullName)
+        .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
 
