@@ -71,6 +71,25 @@ public sealed class LargeVectorSetTests
         bool Load(byte[] element, byte[] record) => set.Database.TryLoadVector("set"u8, set.Entry, element, default, record);
     }
 
+    [Fact]
+    public void A_record_with_a_link_above_its_own_level_is_refused()
+    {
+        // The level is the third byte, and a link is its layer and four bytes.
+        const int LevelAt = 2;
+        const int LinkBytes = 5;
+        using var original = new SampleSet(Shape);
+        original.Fill(100);
+        var records = Records(original);
+        var upper = records.FindLastIndex(element => element.Record[^LinkBytes] > 0);
+        using var set = new SampleSet(Shape, guarded: true);
+        Assert.All(records[..upper], element => Assert.True(set.Database.TryLoadVector("set"u8, set.Entry, element.Name, default, element.Record)));
+        var (name, _, record) = records[upper];
+        Assert.NotEqual(0, record[LevelAt]);
+        record[LevelAt] = 0;
+
+        Assert.False(set.Database.TryLoadVector("set"u8, set.Entry, name, default, record));
+    }
+
     private static unsafe List<(byte[] Name, byte[] Attributes, byte[] Record)> Records(SampleSet set)
     {
         var root = VectorSetRoot.Of(set.Entry.Block);
