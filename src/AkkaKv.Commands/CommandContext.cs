@@ -284,6 +284,20 @@ public sealed class CommandContext
     /// <summary>Whether argument <paramref name="index"/> is the word <paramref name="word"/>, in any case.</summary>
     public bool IsWord(int index, ReadOnlySpan<byte> word) => System.Text.Ascii.EqualsIgnoreCase(Args[index], word);
 
+    /// <summary>The first argument from <paramref name="start"/> on that is this word, or -1.</summary>
+    public int IndexOfWord(int start, ReadOnlySpan<byte> word)
+    {
+        for (int index = start; index < Args.Count; index++)
+        {
+            if (IsWord(index, word))
+            {
+                return index;
+            }
+        }
+
+        return -1;
+    }
+
     /// <summary>The error of a command whose number of arguments its arity cannot express.</summary>
     public void WrongArgumentCount() => Reply.Error($"ERR wrong number of arguments for '{Row.FullName}' command");
 

@@ -54,8 +54,9 @@ internal struct BloomRequest
         }
 
         (_errorRate, _capacity) = (errorRate, capacity);
-        _isNonScaling = FilterRules.IndexOfWord(context, "NONSCALING"u8) >= 0;
-        int option = FilterRules.IndexOfWord(context, "EXPANSION"u8);
+        // Redis takes the first argument with that text, even the key, and ignores words that it does not know.
+        _isNonScaling = context.IndexOfWord(1, "NONSCALING"u8) >= 0;
+        int option = context.IndexOfWord(1, "EXPANSION"u8);
         return option < 0 || TryReadExpansion(context, option + 1);
     }
 

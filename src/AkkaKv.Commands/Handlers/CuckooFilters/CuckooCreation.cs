@@ -81,7 +81,7 @@ internal static class CuckooCreation
     private static bool TryReadOption(CommandContext context, ReadOnlySpan<byte> name, Setting<int> setting, out int value)
     {
         value = context.Settings.Get(setting);
-        int option = FilterRules.IndexOfWord(context, name);
+        int option = context.IndexOfWord(1, name);
         if (option < 0)
         {
             return true;

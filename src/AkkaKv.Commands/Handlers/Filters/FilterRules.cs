@@ -69,20 +69,6 @@ internal static class FilterRules
         context.Reply.Bulk(header);
     }
 
-    /// <summary>Where RESERVE has an option; -1 if nowhere. Redis takes the first argument with that text, even the key, and ignores words that it does not know.</summary>
-    public static int IndexOfWord(CommandContext context, ReadOnlySpan<byte> word)
-    {
-        for (int i = 1; i < context.Args.Count; i++)
-        {
-            if (context.IsWord(i, word))
-            {
-                return i;
-            }
-        }
-
-        return -1;
-    }
-
     /// <summary>A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.</summary>
     public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
 }

@@ -44,20 +44,6 @@ internal static class SketchChecks
         (forWrite ? context.TryWrite(context.Args[index], type, out entry) : context.TryRead(context.Args[index], type, out entry))
         && context.Require(entry.Exists, missing);
 
-    /// <summary>The first argument from <paramref name="start"/> on that is this word, or -1.</summary>
-    public static int IndexOfWord(this CommandContext context, int start, ReadOnlySpan<byte> word)
-    {
-        for (int index = start; index < context.Args.Count; index++)
-        {
-            if (context.IsWord(index, word))
-            {
-                return index;
-            }
-        }
-
-        return -1;
-    }
-
     /// <summary>One pair of an INFO reply.</summary>
     public static void ReplyField(this CommandContext context, ReadOnlySpan<byte> name, long value)
     {
