@@ -1,0 +1,62 @@
+namespace AkkaKv.Search.Schema;
+
+/// <summary>One field of a schema. In all its strings, a character is one byte.</summary>
+public abstract record FieldDefinition
+{
+    /// <summary>The position in the schema, from 0.</summary>
+    public required int Number { get; init; }
+
+    /// <summary>The hash field or JSON path that has the value.</summary>
+    public required string Identifier { get; init; }
+
+    /// <summary>What queries call the field: the name after AS, or else the identifier.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>SORTABLE.</summary>
+    public bool IsSortable { get; init; }
+
+    /// <summary>UNF: the value is sorted as it is, not in lower case.</summary>
+    public bool IsUnnormalized { get; init; }
+
+    /// <summary>NOINDEX: the field can be sorted by and returned, but not searched.</summary>
+    public bool IsNotIndexed { get; init; }
+
+    /// <summary>INDEXMISSING: <c>ismissing(@field)</c> is allowed.</summary>
+    public bool IndexesMissing { get; init; }
+}
+
+/// <summary>A field whose values are strings, which can be searched by their beginning, their end or a pattern.</summary>
+public abstract record StringField : FieldDefinition
+{
+    /// <summary>INDEXEMPTY: the empty string can be searched.</summary>
+    public bool IndexesEmpty { get; init; }
+
+    /// <summary>WITHSUFFIXTRIE. Suffixes can be searched without it.</summary>
+    public bool HasSuffixTrie { get; init; }
+}
+
+/// <summary>TEXT.</summary>
+public sealed record TextField : StringField
+{
+    /// <summary>WEIGHT: how many times an occurrence of a word in this field counts.</summary>
+    public double Weight { get; init; } = 1;
+
+    /// <summary>NOSTEM.</summary>
+    public bool NoStem { get; init; }
+}
+
+/// <summary>TAG.</summary>
+public sealed record TagField : StringField
+{
+    /// <summary>SEPARATOR; null if a value is one tag, which is the default for JSON.</summary>
+    public byte? Separator { get; init; }
+
+    /// <summary>CASESENSITIVE.</summary>
+    public bool IsCaseSensitive { get; init; }
+}
+
+/// <summary>NUMERIC.</summary>
+public sealed record NumericField : FieldDefinition;
+
+/// <summary>GEO: "longitude,latitude".</summary>
+public sealed record GeoField : FieldDefinition;

@@ -1,0 +1,51 @@
+namespace AkkaKv.Search.Schema;
+
+/// <summary>The type of the keys that an index covers.</summary>
+public enum DocumentType
+{
+    /// <summary>Hashes.</summary>
+    Hash,
+
+    /// <summary>JSON documents.</summary>
+    Json,
+}
+
+/// <summary>What FT.CREATE and FT.ALTER have said about an index. In all its strings, a character is one byte.</summary>
+public sealed record IndexDefinition
+{
+    /// <summary>The name of the index.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>ON.</summary>
+    public DocumentType On { get; init; }
+
+    /// <summary>A key belongs to the index if it starts with one of these. Never empty: the empty prefix stands for all keys.</summary>
+    public IReadOnlyList<string> Prefixes { get; init; } = [""];
+
+    /// <summary>FILTER: an expression that a document must meet to be indexed.</summary>
+    public string? Filter { get; init; }
+
+    /// <summary>SCORE: the factor of a document's relevance.</summary>
+    public double DefaultScore { get; init; } = 1;
+
+    /// <summary>SCORE_FIELD: where a document has a factor of its own.</summary>
+    public string? ScoreField { get; init; }
+
+    /// <summary>STOPWORDS, in lower case; null for the default list.</summary>
+    public IReadOnlyList<string>? StopWords { get; init; }
+
+    /// <summary>NOOFFSETS: the positions of words are not kept, so phrases cannot be searched.</summary>
+    public bool NoOffsets { get; init; }
+
+    /// <summary>NOFREQS: a word counts once in a document.</summary>
+    public bool NoFrequencies { get; init; }
+
+    /// <summary>SKIPINITIALSCAN: the keys that exist at FT.CREATE are left out.</summary>
+    public bool SkipsInitialScan { get; init; }
+
+    /// <summary>The schema. A field's <see cref="FieldDefinition.Number"/> is its position here.</summary>
+    public required IReadOnlyList<FieldDefinition> Fields { get; init; }
+
+    /// <summary>The field that queries call by this name, or null.</summary>
+    public FieldDefinition? FindField(string name) => Fields.FirstOrDefault(field => field.Name == name);
+}
