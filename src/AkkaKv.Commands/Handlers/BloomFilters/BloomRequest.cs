@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace.Values.BloomFilters;
 using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Protocol;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.SortedSets;
+using AkkaKv.Keyspace.Geo;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Geo;

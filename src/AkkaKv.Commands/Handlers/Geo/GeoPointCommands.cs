@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.SortedSets;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Geo;
 using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.Geo;

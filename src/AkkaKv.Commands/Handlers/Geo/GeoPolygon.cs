@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Geo;
+
 namespace AkkaKv.Commands.Handlers.Geo;
 
 /// <summary>The area of BYPOLYGON. As in Valkey its edges are straight lines in the plane of longitude and latitude, so it does not cross the 180th meridian.</summary>

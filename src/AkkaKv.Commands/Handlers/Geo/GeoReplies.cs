@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
+using AkkaKv.Keyspace.Geo;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Geo;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Geo;
 using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.Geo;

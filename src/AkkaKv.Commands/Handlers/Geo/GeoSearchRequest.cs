@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 

@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Geo;
+
 namespace AkkaKv.Commands.Handlers.Geo;
 
 /// <summary>What is searched: a circle, a box whose sides go along meridians and parallels, or a polygon.</summary>

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 

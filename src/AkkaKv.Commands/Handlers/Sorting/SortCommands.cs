@@ -1,10 +1,10 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Lists;
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 

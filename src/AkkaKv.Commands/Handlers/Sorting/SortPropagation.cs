@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 

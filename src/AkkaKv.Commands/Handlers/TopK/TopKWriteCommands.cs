@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Handlers.Sketches;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.TopK;
 using AkkaKv.Protocol;

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Handlers.VectorSets.Filtering;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.VectorSets;
 using AkkaKv.Protocol;

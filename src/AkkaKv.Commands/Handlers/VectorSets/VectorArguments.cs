@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Commands.Handlers.Sketches;
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace.Values.VectorSets;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 

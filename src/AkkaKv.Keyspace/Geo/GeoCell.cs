@@ -1,4 +1,4 @@
-namespace AkkaKv.Commands.Handlers.Geo;
+namespace AkkaKv.Keyspace.Geo;
 
 /// <summary>
 /// A cell of the earth's surface: longitude and latitude halved <see cref="Step"/> times each, their bits in turn, latitude in the lowest. At <see cref="MaxStep"/> the bits are the
@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Geo;
 /// </summary>
 /// <param name="Bits">The bits of both coordinates.</param>
 /// <param name="Step">How many bits of each; 0: no cell.</param>
-internal readonly record struct GeoCell(ulong Bits, int Step)
+public readonly record struct GeoCell(ulong Bits, int Step)
 {
     /// <summary>Bits of each coordinate in a score.</summary>
     public const int MaxStep = 26;
@@ -121,7 +121,7 @@ internal readonly record struct GeoCell(ulong Bits, int Step)
 }
 
 /// <summary>A point on the earth's surface, in degrees.</summary>
-internal readonly record struct GeoPoint(double Longitude, double Latitude);
+public readonly record struct GeoPoint(double Longitude, double Latitude);
 
 /// <summary>Borders in degrees.</summary>
-internal readonly record struct GeoBounds(double West, double South, double East, double North);
+public readonly record struct GeoBounds(double West, double South, double East, double North);

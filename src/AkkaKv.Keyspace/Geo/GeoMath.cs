@@ -1,15 +1,17 @@
-namespace AkkaKv.Commands.Handlers.Geo;
+namespace AkkaKv.Keyspace.Geo;
 
 /// <summary>Distances on a sphere, calculated in the same steps as Redis, so that the last digit is the same.</summary>
-internal static class GeoMath
+public static class GeoMath
 {
     /// <summary>The earth's radius in metres.</summary>
     public const double EarthRadius = 6372797.560856;
 
     private const double RadiansPerDegree = Math.PI / 180.0;
 
+    /// <summary>Converts degrees to radians.</summary>
     public static double ToRadians(double degrees) => degrees * RadiansPerDegree;
 
+    /// <summary>Converts radians to degrees.</summary>
     public static double ToDegrees(double radians) => radians / RadiansPerDegree;
 
     /// <summary>Metres between two points, by the haversine formula.</summary>

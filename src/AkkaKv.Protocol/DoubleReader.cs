@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace AkkaKv.Commands.Text;
+namespace AkkaKv.Protocol;
 
 /// <summary>
 /// Reads a double as C's strtod does: decimal with optional point and exponent, hexadecimal with a binary exponent (0x1.8p3), "inf", "infinity" and "nan" in any case.
@@ -45,7 +45,7 @@ public static class DoubleReader
     /// <summary>
     /// Whether every server reads this valid number alike. Those that do not use strtod differ on hexadecimal numbers, leading blanks, zero bytes and the empty text.
     /// </summary>
-    internal static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
+    public static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
 
     /// <summary>Reads as much as is a number; returns how many bytes that is, 0 if it is none.</summary>
     private static int Read(ReadOnlySpan<byte> text, out double value, out bool outOfRange)
