@@ -1,0 +1,203 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Documents;
+
+/// <summary>
+/// Copies values out of keys, as RETURN and LOAD give them. A key stays open only until the database changes, so it must be opened again after a yield.
+/// </summary>
+/// <param name="database">Has the keys.</param>
+/// <param name="definition">The index.</param>
+/// <param name="nowMs">Keys and hash fields that have expired by then are left out.</param>
+/// <param name="meter">Gets the work of each read; null if the caller counts by itself.</param>
+internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, StepMeter? meter = null)
+{
+    /// <summary>
+    /// The bytes that may be read from one document. It is read in one step, so that its fields belong together, and this bounds that step.
+    /// </summary>
+    public const int DocumentBytesMax = 64 * 1024 * 1024;
+
+    // What a value takes beside its bytes, so that the limit also bounds the number of fields.
+    private const int ValueOverheadBytes = 64;
+    private const int LookupUnits = 8;
+
+    private static readonly byte[] RootName = "$"u8.ToArray();
+
+    // The writer has a pinned buffer, which is too costly to allocate for each query. It holds nothing between two reads.
+    [ThreadStatic]
+    private static JsonWriter? _threadWriter;
+
+    private JsonPathEvaluator? _paths;
+    private Entry _entry;
+    private long _bytesLeft;
+
+    /// <summary>Dialect 3: a reply has all matches of a JSON path as an array, and not only the first.</summary>
+    public bool PrintsAllMatches { get; init; }
+
+    /// <summary>Turns to a key. False if it is missing, has expired, or is not of the index's type.</summary>
+    public bool TryOpen(ReadOnlySpan<byte> key)
+    {
+        meter?.Add(LookupUnits);
+        _entry = database.Find(key);
+        _bytesLeft = DocumentBytesMax;
+        return _entry.Exists && !_entry.IsExpired(nowMs)
+            && _entry.Type == (definition.On == DocumentType.Json ? DataType.Json : DataType.Hash);
+    }
+
+    /// <summary>One value of the open key.</summary>
+    public FieldValue Read(FieldSource source)
+    {
+        meter?.Add(LookupUnits);
+        if (source.IsKey)
+        {
+            return FieldValue.Of(Copy(_entry.Key));
+        }
+
+        return definition.On == DocumentType.Json ? ReadPath(source.Path) : ReadHashField(source);
+    }
+
+    /// <summary>All of the open key: the fields of a hash as they are stored, or a JSON document under the name <c>$</c>.</summary>
+    public List<(byte[] Name, byte[] Value)> ReadAll()
+    {
+        if (definition.On == DocumentType.Json)
+        {
+            JsonValue root = database.ReadJson(_entry);
+            return [(RootName, Print(root, null, asArray: PrintsAllMatches))];
+        }
+
+        List<(byte[], byte[])> fields = [];
+        Span<byte> digits = stackalloc byte[Element.ScratchSize];
+        foreach (HashField field in database.ReadHash(_entry, nowMs))
+        {
+            fields.Add((Copy(field.Name.AsBytes(digits)), Copy(field.Value.AsBytes(digits))));
+        }
+
+        return fields;
+    }
+
+    private static SearchException TooLarge() =>
+        new($"A document in the result has more than {DocumentBytesMax} bytes: name fewer of its fields");
+
+    private FieldValue ReadHashField(FieldSource source)
+    {
+        if (!database.ReadHash(_entry, nowMs).TryGet(source.Identifier, out Element element))
+        {
+            return default;
+        }
+
+        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[Element.ScratchSize]);
+        if (source.Field is NumericField)
+        {
+            if (DecimalNumber.TryParse(text, out long integer))
+            {
+                return FieldValue.OfInteger(integer);
+            }
+
+            if (NumberText.TryParse(text, out double number))
+            {
+                return FieldValue.Of(number);
+            }
+        }
+
+        return FieldValue.Of(Copy(text));
+    }
+
+    private FieldValue ReadPath(JsonPath? path)
+    {
+        if (path is null)
+        {
+            return default;
+        }
+
+        _paths ??= new JsonPathEvaluator();
+        _paths.Begin(database.ReadJson(_entry));
+        if (!_paths.TrySelect(path, withLocations: false))
+        {
+            throw new SearchException("A JSON path takes too many steps or has too many matches in a document of the result");
+        }
+
+        if (!path.IsDefinite)
+        {
+            // Such a path may have visited all of the document. A small one does not know its size.
+            meter?.AddBytes(4 * Math.Max(database.KnownJsonTextSize(_entry), 1024));
+        }
+
+        JsonMatches matches = _paths.Matches;
+        if (matches.Count == 0)
+        {
+            return default;
+        }
+
+        JsonValue first = matches[0];
+        if (!PrintsAllMatches)
+        {
+            return ValueOf(first);
+        }
+
+        // In dialect 3, an array is sorted and computed with as its first element.
+        JsonValue compared = first.Kind == JsonKind.Array && first.ElementAt(0) is { Exists: true } element ? element : first;
+        return ValueOf(compared) with { Printed = Print(first, matches, asArray: true) };
+    }
+
+    private FieldValue ValueOf(JsonValue value) => value.Kind switch
+    {
+        JsonKind.Null => new FieldValue(FieldValueKind.Null),
+        JsonKind.Boolean => FieldValue.Of(value.Boolean ? 1 : 0),
+        JsonKind.Integer => FieldValue.OfInteger(value.Integer),
+        JsonKind.Unsigned => FieldValue.Of(value.Float) with { Printed = Print(value, null, asArray: false) },
+        JsonKind.Float => FieldValue.Of(value.Float),
+        JsonKind.String => FieldValue.Of(Copy(value.Text)),
+        _ => FieldValue.Of(Print(value, null, asArray: false)),
+    };
+
+    /// <summary>The text of <paramref name="first"/>, or of an array of it and the other <paramref name="matches"/>.</summary>
+    private byte[] Print(JsonValue first, JsonMatches? matches, bool asArray)
+    {
+        JsonWriter writer = _threadWriter ??= new JsonWriter();
+        try
+        {
+            writer.LengthLimit = (int)_bytesLeft;
+            if (asArray)
+            {
+                writer.BeginArray();
+                for (int i = 0; i < (matches?.Count ?? 1) && !writer.IsTooLong; i++)
+                {
+                    writer.BeginElement();
+                    writer.Write(matches?[i] ?? first);
+                }
+
+                writer.EndArray();
+            }
+            else
+            {
+                writer.Write(first);
+            }
+
+            // Printing takes about eight times as long as copying.
+            meter?.AddBytes(8L * writer.Written.Length);
+            return writer.IsTooLong ? throw TooLarge() : Copy(writer.Written);
+        }
+        finally
+        {
+            writer.Reset();
+        }
+    }
+
+    private byte[] Copy(ReadOnlySpan<byte> bytes)
+    {
+        long cost = (long)bytes.Length + ValueOverheadBytes;
+        if (cost > _bytesLeft)
+        {
+            throw TooLarge();
+        }
+
+        _bytesLeft -= cost;
+        meter?.AddBytes(cost);
+        return bytes.ToArray();
+    }
+}

@@ -1,0 +1,48 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Search.Documents;
+
+/// <summary>What a document has in a field.</summary>
+internal enum FieldValueKind : byte
+{
+    /// <summary>No such field. Results leave it out.</summary>
+    Missing,
+
+    /// <summary>JSON's null.</summary>
+    Null,
+
+    /// <summary>A NUMERIC field of a hash, a JSON number, or a JSON boolean as 0 or 1.</summary>
+    Number,
+
+    /// <summary>Any other field of a hash, a JSON string, or the text of a JSON array or object.</summary>
+    Text,
+}
+
+/// <summary>A copy of a field's value. <c>default</c> is a missing one.</summary>
+/// <param name="Kind">Says which of the next two has the value.</param>
+/// <param name="Number">The value of a number.</param>
+/// <param name="Text">The bytes of a text.</param>
+/// <param name="Printed">What a reply has in the place of the value, if that differs: all matches of a path, or the digits of an integer that a double cannot hold.</param>
+internal readonly record struct FieldValue(FieldValueKind Kind, double Number = 0, byte[]? Text = null, byte[]? Printed = null)
+{
+    public static FieldValue Of(double number) => new(FieldValueKind.Number, number);
+
+    public static FieldValue Of(byte[] text) => new(FieldValueKind.Text, Text: text);
+
+    /// <summary>The bytes of the value in a reply; null for a null or a missing value.</summary>
+    public byte[]? ToBytes() => Printed ?? (Kind == FieldValueKind.Number ? NumberText.ToBytes(Number) : Text);
+
+    /// <summary>An integer that keeps all its digits in a reply. Redis rounds it to a double.</summary>
+    public static FieldValue OfInteger(long integer)
+    {
+        const long ExactMax = 1L << 53;
+        if (integer is >= -ExactMax and <= ExactMax)
+        {
+            return Of(integer);
+        }
+
+        Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
+        System.Buffers.Text.Utf8Formatter.TryFormat(integer, digits, out int length);
+        return new FieldValue(FieldValueKind.Number, integer, Printed: digits[..length].ToArray());
+    }
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Text;
+
+namespace AkkaKv.Search.Documents;
+
+/// <summary>Numbers as Redis's search reads them from a hash and prints them in results.</summary>
+internal static class NumberText
+{
+    /// <summary>Bytes that suffice for <see cref="Format"/>.</summary>
+    public const int LengthMax = 32;
+
+    // Redis reads no longer text as a number.
+    private const int InputLengthMax = 5 * 1024;
+    private const double TwoToThe63 = 9223372036854775808.0;
+
+    /// <summary>Writes a whole number with all its digits, and any other as <c>%.12g</c> of C does. Returns the length.</summary>
+    public static int Format(double value, Span<byte> destination)
+    {
+        if (!double.IsFinite(value))
+        {
+            ReadOnlySpan<byte> name = double.IsNaN(value) ? "nan"u8 : value > 0 ? "inf"u8 : "-inf"u8;
+            name.CopyTo(destination);
+            return name.Length;
+        }
+
+        int length;
+        if (value is >= -TwoToThe63 and < TwoToThe63 && double.IsInteger(value))
+        {
+            ((long)value).TryFormat(destination, out length, default, CultureInfo.InvariantCulture);
+        }
+        else
+        {
+            value.TryFormat(destination, out length, "g12", CultureInfo.InvariantCulture);
+        }
+
+        return length;
+    }
+
+    /// <summary>What <see cref="Format"/> writes.</summary>
+    public static byte[] ToBytes(double value)
+    {
+        Span<byte> text = stackalloc byte[LengthMax];
+        return text[..Format(value, text)].ToArray();
+    }
+
+    /// <summary>Reads all of <paramref name="text"/> as a decimal number or an infinity. Blanks, NaN and numbers beyond a double are refused.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, out double value)
+    {
+        ReadOnlySpan<byte> unsigned = text is [(byte)'+' or (byte)'-', ..] ? text[1..] : text;
+        if (Ascii.EqualsIgnoreCase(unsigned, "inf"u8) || Ascii.EqualsIgnoreCase(unsigned, "infinity"u8))
+        {
+            value = text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
+            return true;
+        }
+
+        const NumberStyles Styles = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        value = 0;
+
+        // .NET passes over zero bytes at the end.
+        return text is [.., not 0] && text.Length <= InputLengthMax
+            && double.TryParse(text, Styles, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
+    }
+}

@@ -1,0 +1,29 @@
+namespace AkkaKv.Search.Documents;
+
+/// <summary>Counts work in the place of a clock, and says when an iterator has done enough for one step.</summary>
+internal sealed class StepMeter
+{
+    // A unit is about one comparison: some tens of nanoseconds.
+    private const int UnitsPerStep = 2048;
+    private const int BytesPerUnit = 32;
+
+    private long _units;
+
+    public void Add(long units) => _units += units;
+
+    /// <summary>Counts bytes that were copied or compared.</summary>
+    public void AddBytes(long bytes) => _units += bytes / BytesPerUnit;
+
+    /// <summary>Adds <paramref name="units"/>. True if the caller must yield now; the next step then starts from nothing.</summary>
+    public bool EndsStep(long units = 1)
+    {
+        _units += units;
+        if (_units < UnitsPerStep)
+        {
+            return false;
+        }
+
+        _units = 0;
+        return true;
+    }
+}
