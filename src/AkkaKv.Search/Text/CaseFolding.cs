@@ -1,0 +1,64 @@
+using System.Buffers;
+using System.Text;
+
+namespace AkkaKv.Search.Text;
+
+/// <summary>Lower case by Unicode's rules. Bytes that are not valid UTF-8 stay as they are.</summary>
+internal static class CaseFolding
+{
+    private const int CharacterLengthMax = 4;
+
+    // The only letter whose lower case is two code points. .NET leaves it unchanged.
+    private const int DottedCapitalI = 0x130;
+
+    /// <summary>A size that holds any text of <paramref name="length"/> bytes in lower case. A few letters grow from two bytes to three.</summary>
+    public static int LengthMax(int length) => length + (length / 2);
+
+    /// <summary>Writes as many whole characters of <paramref name="text"/> as fit, and returns the length written.</summary>
+    public static int ToLower(ReadOnlySpan<byte> text, Span<byte> destination)
+    {
+        OperationStatus status = Ascii.ToLower(text[..Math.Min(text.Length, destination.Length)], destination, out int length);
+        if (status == OperationStatus.Done)
+        {
+            return length;
+        }
+
+        int position = length;
+        while (position < text.Length && TryAppend(text, ref position, destination, ref length))
+        {
+        }
+
+        return length;
+    }
+
+    /// <summary>A copy of <paramref name="text"/> in lower case.</summary>
+    public static byte[] ToLower(ReadOnlySpan<byte> text)
+    {
+        byte[] lower = new byte[LengthMax(text.Length)];
+        return lower[..ToLower(text, lower)];
+    }
+
+    /// <summary>Appends the character at <paramref name="position"/> in lower case and moves on. False, with nothing changed, if it does not fit.</summary>
+    public static bool TryAppend(ReadOnlySpan<byte> text, ref int position, Span<byte> destination, ref int length)
+    {
+        Span<byte> lower = stackalloc byte[CharacterLengthMax];
+        if (Rune.DecodeFromUtf8(text[position..], out Rune rune, out int read) != OperationStatus.Done)
+        {
+            (read, lower[0]) = (1, text[position]);
+            lower = lower[..1];
+        }
+        else
+        {
+            lower = lower[..(rune.Value == DottedCapitalI ? Encoding.UTF8.GetBytes("i\u0307", lower) : Rune.ToLowerInvariant(rune).EncodeToUtf8(lower))];
+        }
+
+        if (!lower.TryCopyTo(destination[length..]))
+        {
+            return false;
+        }
+
+        position += read;
+        length += lower.Length;
+        return true;
+    }
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Text;
+
+/// <summary>Splits a value into the tags that are indexed: trimmed, and in lower case unless the field is case-sensitive.</summary>
+/// <remarks>As in Redis, the value of a field without a separator is not trimmed. Empty tags count only with INDEXEMPTY. A tag may occur twice.</remarks>
+/// <param name="value">The value.</param>
+/// <param name="field">Its field.</param>
+/// <param name="buffer">At least <see cref="TagLengthMax"/> bytes, which hold the current tag.</param>
+internal ref struct TagSplitter(ReadOnlySpan<byte> value, TagField field, Span<byte> buffer)
+{
+    /// <summary>Longer tags are cut to this many bytes, in documents and in queries alike. Redis has the same limit.</summary>
+    public const int TagLengthMax = 4096;
+
+    private readonly Span<byte> _buffer = buffer[..TagLengthMax];
+    private ReadOnlySpan<byte> _rest = value;
+    private bool _isAtEnd;
+
+    /// <summary>The tag. It is valid until the next call of <see cref="MoveNext"/>.</summary>
+    public ReadOnlySpan<byte> Current { get; private set; }
+
+    /// <summary>The form in which one tag is indexed. It lies in <paramref name="tag"/> or in <paramref name="buffer"/>.</summary>
+    public static ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> tag, TagField field, Span<byte> buffer) => field.IsCaseSensitive
+        ? tag[..Math.Min(tag.Length, TagLengthMax)]
+        : buffer[..CaseFolding.ToLower(tag, buffer[..TagLengthMax])];
+
+    /// <summary>For <c>foreach</c>.</summary>
+    public readonly TagSplitter GetEnumerator() => this;
+
+    /// <summary>Reads the next tag.</summary>
+    public bool MoveNext()
+    {
+        while (!_isAtEnd)
+        {
+            int end = field.Separator is { } separator ? _rest.IndexOf(separator) : -1;
+            _isAtEnd = end < 0;
+            ReadOnlySpan<byte> tag = _isAtEnd ? _rest : _rest[..end];
+            _rest = _rest[(end + 1)..];
+            if (field.Separator is not null)
+            {
+                tag = tag.Trim(" \t\n\v\f\r"u8);
+            }
+
+            if (!tag.IsEmpty || field.IndexesEmpty)
+            {
+                Current = Normalize(tag, field, _buffer);
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

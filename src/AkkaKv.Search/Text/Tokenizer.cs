@@ -1,0 +1,71 @@
+using System.Buffers;
+
+namespace AkkaKv.Search.Text;
+
+/// <summary>Splits a text into words as Redis does: in lower case and without escapes. Stop words are left to the caller.</summary>
+/// <remarks>
+/// Space, tab and ASCII punctuation other than the underscore separate words, unless a backslash precedes them. Other control characters,
+/// line breaks too, are dropped and do not separate.
+/// </remarks>
+/// <param name="text">The text. It need not be valid UTF-8.</param>
+/// <param name="buffer">At least <see cref="WordLengthMax"/> bytes, which hold the current word.</param>
+internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
+{
+    /// <summary>Longer words are cut to this many bytes, in documents and in queries alike.</summary>
+    public const int WordLengthMax = 1024;
+
+    private static readonly SearchValues<byte> Separators = SearchValues.Create(" \t!\"#$%&'()*+,-./:;<=>?@[]^`{|}~"u8);
+
+    private readonly ReadOnlySpan<byte> _text = text;
+    private readonly Span<byte> _word = buffer[..WordLengthMax];
+    private int _position;
+    private int _length;
+
+    /// <summary>The word; never empty. It is valid until the next call of <see cref="MoveNext"/>.</summary>
+    public readonly ReadOnlySpan<byte> Current => _word[.._length];
+
+    /// <summary>How many bytes have been read. A tokenizer over the rest of the text gives the remaining words.</summary>
+    public readonly int Position => _position;
+
+    /// <summary>For <c>foreach</c>.</summary>
+    public readonly Tokenizer GetEnumerator() => this;
+
+    /// <summary>Reads the next word.</summary>
+    public bool MoveNext()
+    {
+        _length = 0;
+        bool isEscaped = false;
+        bool isFull = false;
+        while (_position < _text.Length)
+        {
+            byte next = _text[_position];
+            if (!isEscaped && Separators.Contains(next))
+            {
+                _position++;
+                if (_length > 0)
+                {
+                    return true;
+                }
+
+                continue;
+            }
+
+            isEscaped = !isEscaped && next == '\\';
+            if (isEscaped || isFull || next is < 0x20 or 0x7F)
+            {
+                _position++;
+            }
+            else if (next < 0x80 && _length < WordLengthMax)
+            {
+                _word[_length++] = char.IsAsciiLetterUpper((char)next) ? (byte)(next | 0x20) : next;
+                _position++;
+            }
+            else
+            {
+                isFull = !CaseFolding.TryAppend(_text, ref _position, _word, ref _length);
+            }
+        }
+
+        return _length > 0;
+    }
+}
