@@ -27,6 +27,10 @@ internal static unsafe class Distances
             distance = format.Dimensions >= Vector256<sbyte>.Count ? MathF.FusedMultiplyAdd(-dot, scale, 1) : 1 - (dot * scale);
             distance = distance < 0 ? 0 : distance > Farthest ? Farthest : distance;
         }
+        else if (format.Kernel != FloatKernel.None)
+        {
+            return (float)FloatDistances.Between(format, left, right);
+        }
         else if (format.Quantization == Quantization.None)
         {
             distance = 1 - Dot((float*)left, (float*)right, format.Dimensions);

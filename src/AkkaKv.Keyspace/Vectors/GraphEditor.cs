@@ -20,10 +20,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// </summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
-        if (graph->Count == graph->Room)
-            Resize(Math.Max(FirstRoom, checked(2 * graph->Room)));
-        else if (graph->Room > FirstRoom && graph->Count < graph->Room / 4)
-            Resize(graph->Room / 2);
+        MakeRoom();
         var head = new GraphNode
         {
             Level = (byte)level,
@@ -37,14 +34,35 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         return node;
     }
 
+    /// <summary>Makes sure that one more node can be appended.</summary>
+    public void MakeRoom()
+    {
+        if (graph->Count == graph->Room)
+            Resize(Math.Max(FirstRoom, checked(2 * graph->Room)));
+        else if (graph->Room > FirstRoom && graph->Count < graph->Room / 4)
+            Resize(graph->Room / 2);
+    }
+
     /// <summary>Gives back a node that is not part of the graph.</summary>
     public void Free(GraphNode* node) => heap.Free((byte*)node, node->SizeClass);
 
     /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, without links.</summary>
     public void Append(GraphNode* node)
     {
+        Number(node);
+        OfferAsEntry(node);
+    }
+
+    /// <summary>Gives a node its id, so that it can be linked.</summary>
+    public void Number(GraphNode* node)
+    {
         node->Id = graph->Count++;
         graph->Nodes[node->Id] = node;
+    }
+
+    /// <summary>Lets searches start at a node if no other is as high.</summary>
+    public void OfferAsEntry(GraphNode* node)
+    {
         if (graph->Entry == null || node->Level > graph->Entry->Level)
             graph->Entry = node;
     }
@@ -67,12 +85,24 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// <summary>Removes a node and frees it. The last node gets its id.</summary>
     public void Remove(GraphNode* node)
     {
-        if (graph->Entry == node)
-            graph->Entry = SuccessorOf(node);
+        WithdrawAsEntry(node);
 
         // From the top, so that no search of a repair comes down at the node.
         for (int layer = node->Level; layer >= 0; layer--)
             new LayerLinker(graph, layer).Unlink(node);
+        RemoveUnlinked(node);
+    }
+
+    /// <summary>Lets searches start elsewhere than at a node that is about to lose its links.</summary>
+    public void WithdrawAsEntry(GraphNode* node)
+    {
+        if (graph->Entry == node)
+            graph->Entry = SuccessorOf(node);
+    }
+
+    /// <summary>Frees a node that has no links and is not the entry. The last node gets its id.</summary>
+    public void RemoveUnlinked(GraphNode* node)
+    {
         var last = graph->Nodes[--graph->Count];
         if (last != node)
             Renumber(last, node->Id);

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Keyspace.Vectors;
 
@@ -21,11 +20,6 @@ internal readonly unsafe struct AnyNode : INodeFilter
 /// </summary>
 internal sealed unsafe class GraphSearch
 {
-    private const int CacheLine = 64;
-
-    // The processor fetches the rest of a longer vector by itself, once it is read in order.
-    private const int PrefetchedBytesMax = 4 * CacheLine;
-
     [ThreadStatic]
     private static GraphSearch? _current;
 
@@ -90,21 +84,21 @@ internal sealed unsafe class GraphSearch
         Begin(graph->Count);
         var (stamps, stamp, open) = (_stamps, _stamp, _open);
         var nodes = graph->Nodes;
-        var prefetched = Math.Min(sizeof(GraphNode) + graph->Format.Bytes, PrefetchedBytesMax);
+        var vectorBytes = graph->Format.Bytes;
         var fresh = stackalloc int[GraphRoot.LinksMax + 1];
         fresh[0] = start->Id;
         stamps[start->Id] = stamp;
         for (var freshCount = 1; ; effort--)
         {
             for (var index = 0; index < freshCount; index++)
-                Prefetch((byte*)nodes[fresh[index]], prefetched);
+                NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
             for (var index = 0; index < freshCount; index++)
             {
                 var node = nodes[fresh[index]];
                 var candidate = Candidate.Of(graph->Distance(query, node), fresh[index]);
                 if (!IsNearEnough(candidate, ef))
                     continue;
-                Prefetch((byte*)node + node->LinksOffset, CacheLine);
+                NodePrefetch.Links(node);
                 open.Push(candidate);
                 if (filter.Accepts(node))
                     Keep(candidate, ef);
@@ -122,15 +116,6 @@ internal sealed unsafe class GraphSearch
                 stamps[id] = stamp;
             }
         }
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Prefetch(byte* start, int bytes)
-    {
-        if (!Sse.IsSupported)
-            return;
-        for (var offset = 0; offset < bytes + CacheLine; offset += CacheLine)
-            Sse.Prefetch0(start + offset);
     }
 
     private void Begin(int nodeCount)

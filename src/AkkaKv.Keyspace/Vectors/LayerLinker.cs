@@ -5,15 +5,22 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <summary>Chooses the links of nodes in one layer. It takes no memory of the heap, so it cannot fail halfway.</summary>
 internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
 {
-    // The width of the search for new neighbours of a node that a removal has left with too few.
-    private const int RepairEf = 48;
+    /// <summary>The width of the search for new neighbours of a node that a removal has left with too few.</summary>
+    public const int RepairEf = 48;
 
     /// <summary>A node with fewer links takes neighbours that lead in no new direction, too.</summary>
     private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
 
     /// <summary>Links a node to some of the <see cref="Candidate"/>s, which are sorted by their distance from it.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
+    {
+        LinkInNewDirections(node, candidates, linksMax);
+        FillUp(node, candidates);
+    }
+
+    /// <summary>The first part of <see cref="Link"/>. The candidates may come in several calls.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void LinkInNewDirections(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
         var links = node->Links(layer);
         foreach (var candidate in candidates)
@@ -23,7 +30,13 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
             if (IsStranger(node, candidate) && LeadsElsewhere(node, candidate))
                 TryLink(node, candidate);
         }
+    }
 
+    /// <summary>The second part of <see cref="Link"/>: a node with too few links takes the nearest candidates.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void FillUp(GraphNode* node, ReadOnlySpan<long> candidates)
+    {
+        var links = node->Links(layer);
         foreach (var candidate in candidates)
         {
             if (links.Count >= LinksMin)
@@ -38,35 +51,49 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     public void Unlink(GraphNode* node)
     {
         Span<int> orphans = stackalloc int[node->Links(layer).Count];
-        node->Links(layer).Ids.CopyTo(orphans);
-        foreach (var id in orphans)
-            GraphRoot.Disconnect(node, graph->Nodes[id], layer);
-
+        Detach(node, orphans);
         Span<long> candidates = stackalloc long[orphans.Length];
         foreach (var id in orphans)
-        {
-            var orphan = graph->Nodes[id];
-            var count = 0;
-            foreach (var other in orphans)
-            {
-                if (other != id && !orphan->Links(layer).Ids.Contains(other))
-                    candidates[count++] = Candidate.Of(graph->Distance(orphan, graph->Nodes[other]), other);
-            }
-
-            candidates[..count].Sort();
-            Link(orphan, candidates[..count], int.MaxValue);
-        }
+            Link(graph->Nodes[id], candidates[..RankStrangers(graph->Nodes[id], orphans, candidates)], int.MaxValue);
 
         foreach (var id in orphans)
         {
             var orphan = graph->Nodes[id];
-            if (orphan->Links(layer).Count >= LinksMin || graph->Entry->Level < layer)
+            if (!NeedsRepair(orphan))
                 continue;
             var search = GraphSearch.Current;
             var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
             Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
         }
     }
+
+    /// <summary>Takes all links from a node. Writes the ids of its former neighbours, and returns their number.</summary>
+    public int Detach(GraphNode* node, Span<int> orphans)
+    {
+        var count = node->Links(layer).Count;
+        node->Links(layer).Ids.CopyTo(orphans);
+        foreach (var id in orphans[..count])
+            GraphRoot.Disconnect(node, graph->Nodes[id], layer);
+        return count;
+    }
+
+    /// <summary>Writes those of some nodes to which a node has no link as sorted <see cref="Candidate"/>s, and returns their number.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int RankStrangers(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
+    {
+        var count = 0;
+        foreach (var other in others)
+        {
+            if (other != node->Id && !node->Links(layer).Ids.Contains(other))
+                candidates[count++] = Candidate.Of(graph->Distance(node, graph->Nodes[other]), other);
+        }
+
+        candidates[..count].Sort();
+        return count;
+    }
+
+    /// <summary>Whether a node has so few links that a search for more is worth its time.</summary>
+    public bool NeedsRepair(GraphNode* node) => node->Links(layer).Count < LinksMin && graph->Entry->Level >= layer;
 
     private bool IsStranger(GraphNode* node, long candidate) => Candidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(Candidate.IdOf(candidate));
 

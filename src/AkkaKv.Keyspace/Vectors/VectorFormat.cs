@@ -8,7 +8,10 @@ namespace AkkaKv.Keyspace.Vectors;
 internal readonly record struct VectorScale(float Norm, float Range);
 
 /// <summary>How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.</summary>
-internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization)
+/// <param name="Dimensions">The number of components.</param>
+/// <param name="Quantization">What is kept of a component.</param>
+/// <param name="Kernel">Set for the field of a search index, which writes its vectors itself.</param>
+internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatKernel Kernel = FloatKernel.None)
 {
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
     public const float Q8Max = 127;
@@ -16,7 +19,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     /// <summary>Bytes of a stored vector. Bits come in whole words of 64.</summary>
     public int Bytes => Quantization switch
     {
-        Quantization.None => Dimensions * sizeof(float),
+        Quantization.None => Dimensions * FloatDistances.ComponentBytesOf(Kernel),
         Quantization.Q8 => Dimensions,
         _ => (Dimensions + 63) / 64 * sizeof(ulong),
     };

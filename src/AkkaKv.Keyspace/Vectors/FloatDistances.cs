@@ -1,0 +1,145 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>The type of the components and the distance of a search index's vectors. A cosine distance is the product of normalized vectors.</summary>
+internal enum FloatKernel : byte
+{
+    /// <summary>The vectors belong to a vector set.</summary>
+    None,
+    Product16,
+    Product32,
+    Product64,
+    Squares16,
+    Squares32,
+    Squares64,
+}
+
+/// <summary>
+/// 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64 bits and 32 bits otherwise, as in Redis.
+/// Their order is fixed, so that every processor gives the same bits.
+/// </summary>
+internal static unsafe class FloatDistances
+{
+    private interface IComponents<T>
+        where T : unmanaged
+    {
+        static abstract T At(byte* vector, nint index);
+
+        static abstract Vector256<T> From(byte* vector, nint index);
+    }
+
+    public static int ComponentBytesOf(FloatKernel kernel) => kernel switch
+    {
+        FloatKernel.Product16 or FloatKernel.Squares16 => sizeof(ushort),
+        FloatKernel.Product64 or FloatKernel.Squares64 => sizeof(double),
+        _ => sizeof(float),
+    };
+
+    /// <summary>The distance of two vectors. It is symmetric, and positive infinity if it is not a finite number.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static double Between(VectorFormat format, byte* left, byte* right)
+    {
+        var distance = format.Kernel switch
+        {
+            FloatKernel.Product32 => (double)(1 - Sum<float, Plain<float>>(left, right, format.Dimensions, squares: false)),
+            FloatKernel.Squares32 => (double)Sum<float, Plain<float>>(left, right, format.Dimensions, squares: true),
+            _ => OfOtherWidth(format, left, right),
+        };
+        return double.IsFinite(distance) ? distance : double.PositiveInfinity;
+    }
+
+    // A method of its own, because the compiler inlines only so much into one.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
+    {
+        FloatKernel.Product64 => 1 - Sum<double, Plain<double>>(left, right, format.Dimensions, squares: false),
+        FloatKernel.Squares64 => Sum<double, Plain<double>>(left, right, format.Dimensions, squares: true),
+        FloatKernel.Product16 => (double)(1 - SumOfHalves(left, right, format.Dimensions, squares: false)),
+        _ => (double)SumOfHalves(left, right, format.Dimensions, squares: true),
+    };
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static float SumOfHalves(byte* left, byte* right, nint length, bool squares) => Sum<float, Halves>(left, right, length, squares);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static T Sum<T, TComponents>(byte* left, byte* right, nint length, bool squares)
+        where T : unmanaged, INumber<T>
+        where TComponents : struct, IComponents<T>
+    {
+        var sum = T.Zero;
+        nint index = 0;
+        nint lanes = Vector256<T>.Count;
+        if (length >= lanes)
+        {
+            // Four sums, because each addition waits for the one before it.
+            Vector256<T> first = default, second = default, third = default, fourth = default;
+            for (; index + (4 * lanes) <= length; index += 4 * lanes)
+            {
+                first = Add(first, TComponents.From(left, index), TComponents.From(right, index), squares);
+                second = Add(second, TComponents.From(left, index + lanes), TComponents.From(right, index + lanes), squares);
+                third = Add(third, TComponents.From(left, index + (2 * lanes)), TComponents.From(right, index + (2 * lanes)), squares);
+                fourth = Add(fourth, TComponents.From(left, index + (3 * lanes)), TComponents.From(right, index + (3 * lanes)), squares);
+            }
+
+            for (; index + lanes <= length; index += lanes)
+                first = Add(first, TComponents.From(left, index), TComponents.From(right, index), squares);
+            var all = first + second + (third + fourth);
+            var half = all.GetLower() + all.GetUpper();
+            sum = typeof(T) == typeof(double) ? half[0] + half[1] : half[0] + half[1] + (half[2] + half[3]);
+        }
+
+        for (; index < length; index++)
+        {
+            var (x, y) = (TComponents.At(left, index), TComponents.At(right, index));
+            sum += squares ? (x - y) * (x - y) : x * y;
+        }
+
+        return sum;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<T> Add<T>(Vector256<T> sums, Vector256<T> x, Vector256<T> y, bool squares)
+    {
+        if (squares)
+            x = y = x - y;
+        return typeof(T) == typeof(double)
+            ? Vector256.FusedMultiplyAdd(x.AsDouble(), y.AsDouble(), sums.AsDouble()).As<double, T>()
+            : Vector256.FusedMultiplyAdd(x.AsSingle(), y.AsSingle(), sums.AsSingle()).As<float, T>();
+    }
+
+    private readonly struct Plain<T> : IComponents<T>
+        where T : unmanaged
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public static T At(byte* vector, nint index) => ((T*)vector)[index];
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public static Vector256<T> From(byte* vector, nint index) => Vector256.Load((T*)vector + index);
+    }
+
+    private readonly struct Halves : IComponents<float>
+    {
+        // A half's exponent where a float has its own, and what turns one into the other.
+        private const int Exponent = 31 << 23;
+        private const int BiasDifference = (127 - 15) << 23;
+        private const int SmallestNormal = BiasDifference + (1 << 23);
+
+        public static float At(byte* vector, nint index) => (float)((Half*)vector)[index];
+
+        /// <summary>.NET has no instruction for this. No step yields a subnormal float, for which some processors need a hundred cycles.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public static Vector256<float> From(byte* vector, nint index)
+        {
+            var bits = Vector256.WidenLower(Vector128.Load((short*)vector + index).ToVector256Unsafe());
+            var magnitude = (bits & Vector256.Create(0x7FFF)) << 13;
+            var exponent = magnitude & Vector256.Create(Exponent);
+            var isSubnormal = Vector256.Equals(exponent, Vector256<int>.Zero);
+            var isNotFinite = Vector256.Equals(exponent, Vector256.Create(Exponent));
+            var shifted = magnitude + Vector256.Create(BiasDifference) + (isNotFinite & Vector256.Create(BiasDifference)) + (isSubnormal & Vector256.Create(1 << 23));
+            return (shifted.AsSingle() - (isSubnormal & Vector256.Create(SmallestNormal)).AsSingle()) | (bits & Vector256.Create(int.MinValue)).AsSingle();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Vectors;
+
+/// <summary>Decides which nodes a <see cref="GraphWalk"/> may return, and names them by something that lasts longer than their ids.</summary>
+internal unsafe interface INodeLabels
+{
+    /// <summary>The node's label, or a negative number if it is not wanted. A node may be asked about twice if the graph changes during the walk.</summary>
+    int LabelOf(GraphNode* node, float distance);
+}
+
+/// <summary>
+/// The search of <see cref="GraphSearch"/> in parts, between which the graph may change or move. It keeps ids and no addresses. A removal gives an id to another
+/// node, which may make the walk pass over that node or visit it twice.
+/// </summary>
+internal sealed unsafe class GraphWalk
+{
+    // Bytes of vectors that are compared in about 100 microseconds, and what a comparison costs beside its vector.
+    private const int BytesPerStep = 400_000;
+    private const int BytesPerVisit = 400;
+
+    private readonly CandidateHeap _open = new();
+
+    // Holds complements, so that the farthest is on top.
+    private readonly CandidateHeap _found = new();
+    private readonly IdSet _visited = new();
+    private int _layer;
+    private int _ef;
+    private long _radius;
+    private long _effort;
+
+    // The way down to the layer: where the walk is, and the nearest node so far.
+    private bool _isDescending;
+    private int _upperLayer;
+    private long _nearest;
+
+    /// <summary>How many nodes the walk has compared with the query.</summary>
+    public long Comparisons { get; private set; }
+
+    public int FoundCount => _found.Count;
+
+    /// <summary>How many comparisons make a step of long work.</summary>
+    public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
+
+    /// <summary>A <see cref="Candidate"/> with a label in place of the id. The order is arbitrary, but near ones tend to come first.</summary>
+    public long FoundAt(int index) => ~_found.Items[^(index + 1)];
+
+    /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
+    /// <param name="start">A node that has the layer: the entry, or one near the query.</param>
+    /// <param name="layer">The layer. Only in layer 0 may the graph change during the walk.</param>
+    /// <param name="ef">How many nodes to keep.</param>
+    /// <param name="radius">Nodes within this distance are all followed and given a label, and do not count among the found ones.</param>
+    /// <param name="effort">The most nodes whose links are followed.</param>
+    public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
+    {
+        (_layer, _ef, _radius, _effort) = (layer, ef, Candidate.Of(radius, int.MaxValue), effort);
+        (_isDescending, _upperLayer, _nearest) = (true, start->Level, Candidate.Of(float.PositiveInfinity, start->Id));
+        Comparisons = _open.Count = _found.Count = 0;
+        _visited.Clear();
+    }
+
+    /// <summary>Walks on, and takes its comparisons from the budget. True when the walk has ended.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public bool Advance<TLabels>(GraphRoot* graph, GraphNode* query, TLabels labels, ref int budget)
+        where TLabels : INodeLabels
+    {
+        if (graph->Entry == null)
+            return true;
+        var fresh = stackalloc int[GraphRoot.LinksMax + 1];
+        var freshCount = 0;
+        if (_isDescending)
+        {
+            if (!Descend(graph, query, ref budget))
+                return false;
+            _isDescending = false;
+            _visited.Add(fresh[freshCount++] = Candidate.IdOf(_nearest));
+        }
+
+        var (open, visited, vectorBytes) = (_open, _visited, graph->Format.Bytes);
+        var nodes = graph->Nodes;
+        while (true)
+        {
+            for (var index = 0; index < freshCount; index++)
+                NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+            for (var index = 0; index < freshCount; index++)
+            {
+                var node = nodes[fresh[index]];
+                var distance = graph->Distance(query, node);
+                var candidate = Candidate.Of(distance, fresh[index]);
+                if (!IsNearEnough(candidate))
+                    continue;
+                NodePrefetch.Links(node);
+                open.Push(candidate);
+                if (labels.LabelOf(node, distance) is >= 0 and var label && candidate > _radius)
+                    Keep(Candidate.Of(distance, label));
+            }
+
+            Comparisons += freshCount;
+            budget -= freshCount;
+            if (open.Count == 0 || _effort <= 0 || !IsNearEnough(open.Least))
+                return true;
+            if (budget <= 0)
+                return false;
+
+            freshCount = 0;
+            budget--;
+            _effort--;
+            var next = Candidate.IdOf(open.Pop());
+            if (next >= graph->Count)
+                continue;
+
+            // Without a branch, because whether a neighbour was visited is unpredictable.
+            foreach (var id in nodes[next]->Links(_layer).Ids)
+            {
+                fresh[freshCount] = id;
+                freshCount += visited.Add(id) ? 1 : 0;
+            }
+        }
+    }
+
+    /// <summary>Goes greedily through the layers above the one that is searched. True when it has arrived.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private bool Descend(GraphRoot* graph, GraphNode* query, ref int budget)
+    {
+        var node = Candidate.IdOf(_nearest) < graph->Count ? graph->Nodes[Candidate.IdOf(_nearest)] : graph->Entry;
+        _nearest = Candidate.Of(graph->Distance(query, node), node->Id);
+        for (_upperLayer = Math.Min(_upperLayer, node->Level); _upperLayer > _layer;)
+        {
+            var ids = node->Links(_upperLayer).Ids;
+            foreach (var id in ids)
+                NodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
+            foreach (var id in ids)
+                _nearest = Math.Min(_nearest, Candidate.Of(graph->Distance(query, graph->Nodes[id]), id));
+            if (Candidate.IdOf(_nearest) == node->Id)
+                _upperLayer--;
+            node = graph->Nodes[Candidate.IdOf(_nearest)];
+            if ((budget -= ids.Length) <= 0)
+                return false;
+        }
+
+        return true;
+    }
+
+    // A node as far as the farthest one is of no use, and following such nodes would lead through all copies of a vector.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsNearEnough(long candidate) => _found.Count < _ef || candidate >> 32 < ~_found.Least >> 32;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Keep(long candidate)
+    {
+        if (_found.Count < _ef)
+            _found.Push(~candidate);
+        else
+            _found.ReplaceLeast(~candidate);
+    }
+}

@@ -1,0 +1,181 @@
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>
+/// Inserts or removes one node at a time, as <see cref="GraphEditor"/> does, but in steps: with long vectors or a large EF_CONSTRUCTION one node takes many
+/// milliseconds. Nothing else changes the graph, and between two steps it can be searched.
+/// </summary>
+internal sealed unsafe class GraphMaintenance
+{
+    // More candidates give no better links, and are sorted in one step.
+    private const int EfMax = 4096;
+
+    private readonly GraphRoot* _graph;
+    private readonly GraphEditor _editor;
+    private readonly int _ef;
+    private readonly GraphWalk _walk = new();
+    private readonly int[] _orphans = new int[GraphRoot.LinksMax];
+    private readonly long[] _candidates;
+
+    // One endless iterator for all nodes, so that none of them allocates.
+    private readonly IEnumerator<Step> _work;
+    private bool _isRemoval;
+    private int _budget;
+    private int _layer;
+    private int _orphanCount;
+
+    // The node that gets links, and how far it has come among its candidates.
+    private GraphNode* _subject;
+    private int _candidateCount;
+    private int _triedCount;
+
+    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, int ef)
+    {
+        _graph = graph;
+        _editor = editor;
+        _ef = Math.Clamp(ef, graph->RoomIn(1), EfMax);
+        _candidates = new long[Math.Max(_ef, GraphRoot.LinksMax)];
+        _work = Work();
+    }
+
+    /// <summary>The node that is being inserted or removed, or null.</summary>
+    public GraphNode* Node { get; private set; }
+
+    public bool IsBusy => Node != null;
+
+    private LayerLinker Linker => new(_graph, _layer);
+
+    /// <summary>The highest layer in which the node has, or can get, links.</summary>
+    private int TopLayer => _graph->Entry == null ? -1 : _isRemoval ? Node->Level : Math.Min(Node->Level, _graph->Entry->Level);
+
+    /// <summary>The graph must have room for the node.</summary>
+    public void BeginInsertion(GraphNode* node)
+    {
+        _editor.Number(node);
+        Node = node;
+        _isRemoval = false;
+    }
+
+    public void BeginRemoval(GraphNode* node)
+    {
+        _editor.WithdrawAsEntry(node);
+        Node = node;
+        _isRemoval = true;
+    }
+
+    /// <summary>Works on the node until it is done or the budget of comparisons is used up.</summary>
+    public void Advance(ref int budget)
+    {
+        _budget = budget - 1;
+        _work.MoveNext();
+        budget = _budget;
+    }
+
+    private IEnumerator<Step> Work()
+    {
+        while (true)
+        {
+            // From the bottom, so that a search that comes down at the node finds links there.
+            for (_layer = 0; !_isRemoval && _layer <= TopLayer; _layer++)
+            {
+                for (BeginSearch(); !Search();)
+                    yield return default;
+                while (!Link())
+                    yield return default;
+            }
+
+            // From the top, for the same reason.
+            for (_layer = TopLayer; _isRemoval && _layer >= 0; _layer--)
+            {
+                Detach();
+                for (var orphan = 0; orphan < _orphanCount; orphan++)
+                {
+                    for (RankOtherOrphans(orphan); !Link();)
+                        yield return default;
+                }
+
+                for (var orphan = 0; orphan < _orphanCount; orphan++)
+                {
+                    if (!TryBeginRepair(orphan))
+                        continue;
+                    while (!Search())
+                        yield return default;
+                    while (!Link())
+                        yield return default;
+                }
+            }
+
+            Finish();
+            yield return default;
+        }
+    }
+
+    private void BeginSearch()
+    {
+        _subject = Node;
+        _walk.Begin(_graph->Entry, _layer, _ef);
+    }
+
+    private void Detach() => _orphanCount = Linker.Detach(Node, _orphans);
+
+    private void RankOtherOrphans(int orphan)
+    {
+        _subject = _graph->Nodes[_orphans[orphan]];
+        (_candidateCount, _triedCount) = (Linker.RankStrangers(_subject, _orphans.AsSpan(0, _orphanCount), _candidates), 0);
+        _budget -= _candidateCount;
+    }
+
+    private bool TryBeginRepair(int orphan)
+    {
+        _subject = _graph->Nodes[_orphans[orphan]];
+        if (!Linker.NeedsRepair(_subject))
+            return false;
+        _walk.Begin(_subject->Links(_layer).Count > 0 ? _subject : _graph->Entry, _layer, LayerLinker.RepairEf);
+        return true;
+    }
+
+    /// <summary>True when the subject has its candidates.</summary>
+    private bool Search()
+    {
+        if (!_walk.Advance(_graph, _subject, default(Ids), ref _budget))
+            return false;
+        (_candidateCount, _triedCount) = (_walk.FoundCount, 0);
+        for (var index = 0; index < _candidateCount; index++)
+            _candidates[index] = _walk.FoundAt(index);
+        _candidates.AsSpan(0, _candidateCount).Sort();
+        return true;
+    }
+
+    /// <summary>True when the subject has its links.</summary>
+    private bool Link()
+    {
+        for (; _triedCount < _candidateCount; _triedCount++)
+        {
+            if (_budget <= 0)
+                return false;
+            Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
+
+            // A candidate is compared with the links until one rules it out. Those vectors are in the cache.
+            _budget -= 1 + (_subject->Links(_layer).Count / 8);
+        }
+
+        Linker.FillUp(_subject, _candidates.AsSpan(0, _candidateCount));
+        return true;
+    }
+
+    private void Finish()
+    {
+        if (_isRemoval)
+            _editor.RemoveUnlinked(Node);
+        else
+            _editor.OfferAsEntry(Node);
+        Node = null;
+    }
+
+    private readonly struct Ids : INodeLabels
+    {
+        public int LabelOf(GraphNode* node, float distance) => node->Id;
+    }
+}

@@ -1,0 +1,140 @@
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>One KNN search. It names what it has found by documents, which keep their ids while nodes come and go.</summary>
+internal sealed class NearestSearch(VectorQuery query, NearestRequest request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : INodeLabels
+{
+    // What a hit that enters or leaves the heap costs, in calls of the caller.
+    private const int CallsPerHeapChange = 4;
+
+    private readonly VectorIndex _index = query.Index;
+    private StepBudget _budget = new(query.Index);
+    private SearchMemory _memory = null!;
+    private NearestHits _hits = null!;
+
+    public IEnumerable<Step> Run(Func<VectorHit, bool> accept)
+    {
+        if (request.Count == 0)
+            yield break;
+
+        // Documents that are removed after they were found leave gaps. Then the search is repeated with more spare hits, until those cover the gaps or all documents.
+        for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
+        {
+            var changes = _index.Changes;
+            foreach (var step in Collect((int)Math.Min(wanted, int.MaxValue)))
+                yield return step;
+            if (changes == _index.Changes && wanted == request.Count)
+                break;
+            var hasLeftOutSome = _hits.IsFull;
+            foreach (var step in KeepCurrentHits())
+                yield return step;
+            if (_hits.IsFull || !hasLeftOutSome)
+                break;
+        }
+
+        var count = _hits.Count;
+        while (_hits.Count > 0)
+        {
+            _hits.SortOne();
+            _budget.CountCalls(CallsPerHeapChange);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+
+        for (var position = 0; position < count && accept(_hits[position]); position++)
+        {
+            _budget.CountCalls(1);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+    }
+
+    public unsafe int LabelOf(GraphNode* node, float distance) =>
+        VectorIndex.DocumentOf(node) is >= 0 and var document && Passes(document) && _memory.Seen.Add(document) ? document : -1;
+
+    private IEnumerable<Step> Collect(int count)
+    {
+        using var memory = _memory = SearchMemory.Take(_index);
+        if (candidates is null && _index.SuitsGraph(request with { Count = count }))
+        {
+            _hits = new NearestHits(count, count, request.TieOrder);
+            var ef = Math.Max(count, _index.EfOf(request));
+            foreach (var step in SearchGraph(ef))
+                yield return step;
+            if (_hits.IsFull && !query.HasGivenUp(memory.Walk, ef))
+                yield break;
+            memory.Seen.Clear();
+        }
+
+        _hits = new NearestHits(count, candidates?.Count ?? _index.Count, request.TieOrder);
+        for (int position = 0, end = candidates?.Count ?? _index.DocumentLimit; position < end; position++)
+        {
+            Consider(candidates?[position] ?? position);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+    }
+
+    private IEnumerable<Step> SearchGraph(int ef)
+    {
+        for (var position = _index.UnlinkedCount; position >= 0; position--)
+        {
+            Consider(_index.UnlinkedAt(position));
+            if (_budget.IsSpent())
+                yield return default;
+        }
+
+        var walk = _memory.Walk;
+        foreach (var step in query.Walk(walk, ef, float.NegativeInfinity, this))
+            yield return step;
+        for (var position = 0; position < walk.FoundCount && !query.HasGivenUp(walk, ef); position++)
+        {
+            // The graph's distances have 32 bits, and the vector may have changed.
+            var found = walk.FoundAt(position);
+            if (Candidate.DistanceOf(found) <= (float)_hits.DistanceMax)
+                Offer(Candidate.IdOf(found), double.PositiveInfinity);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+    }
+
+    /// <summary>Drops the hits that are gone, and those that have moved beyond documents that were left out.</summary>
+    private IEnumerable<Step> KeepCurrentHits()
+    {
+        var old = _hits;
+        _hits = new NearestHits(request.Count, old.Count, request.TieOrder);
+        for (var position = 0; position < old.Count; position++)
+        {
+            if (_index.Contains(old[position].Document) && Passes(old[position].Document))
+                Offer(old[position].Document, old.DistanceMax);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+    }
+
+    private void Consider(int document)
+    {
+        if (_index.Contains(document) && Passes(document) && _memory.Seen.Add(document))
+            Offer(document, double.PositiveInfinity);
+    }
+
+    private void Offer(int document, double distanceMax)
+    {
+        var distance = query.DistanceTo(document);
+        _budget.CountComparison();
+        if (!(distance <= distanceMax && distance <= _hits.DistanceMax))
+            return;
+        _hits.Offer(new VectorHit(document, distance));
+        _budget.CountCalls(CallsPerHeapChange);
+    }
+
+    private bool Passes(int document)
+    {
+        if (filter is null)
+            return true;
+        _budget.CountCalls(1);
+        return filter(document);
+    }
+}

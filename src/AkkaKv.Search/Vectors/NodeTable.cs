@@ -1,0 +1,78 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>Nodes by a number. It has pages only where there are nodes, so it never copies or clears much at once.</summary>
+internal sealed unsafe class NodeTable(NativeHeap heap)
+{
+    private const int PageBits = 8;
+    private const int PageSlots = 1 << PageBits;
+
+    private Page* _pages;
+    private int _pageCount;
+    private byte _pagesSizeClass;
+
+    /// <summary>How many numbers have a node.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The node with a number, or null.</summary>
+    public GraphNode* this[int number] =>
+        (uint)number >> PageBits < (uint)_pageCount && _pages[number >> PageBits].Slots != null ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)] : null;
+
+    /// <summary>Takes the memory for a number, so that <see cref="Put"/> cannot fail until a number is cleared.</summary>
+    public void Reserve(int number)
+    {
+        if (number >> PageBits >= _pageCount)
+            Grow(2 * ((number >> PageBits) + 1));
+        var page = _pages + (number >> PageBits);
+        if (page->Slots != null)
+            return;
+        page->Slots = (GraphNode**)heap.Allocate(PageSlots * sizeof(nint), out page->SizeClass);
+        new Span<nint>(page->Slots, PageSlots).Clear();
+    }
+
+    /// <summary>Sets a number that is reserved or has a node.</summary>
+    public void Put(int number, GraphNode* node)
+    {
+        var page = _pages + (number >> PageBits);
+        var slot = page->Slots + (number & (PageSlots - 1));
+        if (*slot == null)
+        {
+            page->Count++;
+            Count++;
+        }
+
+        *slot = node;
+    }
+
+    /// <summary>Takes the node from a number that has one.</summary>
+    public void Clear(int number)
+    {
+        var page = _pages + (number >> PageBits);
+        page->Slots[number & (PageSlots - 1)] = null;
+        Count--;
+        if (--page->Count > 0)
+            return;
+        heap.Free((byte*)page->Slots, page->SizeClass);
+        page->Slots = null;
+    }
+
+    private void Grow(int pageCount)
+    {
+        var pages = (Page*)heap.Allocate((long)pageCount * sizeof(Page), out var sizeClass);
+        new Span<Page>(_pages, _pageCount).CopyTo(new Span<Page>(pages, pageCount));
+        new Span<Page>(pages + _pageCount, pageCount - _pageCount).Clear();
+        if (_pages != null)
+            heap.Free((byte*)_pages, _pagesSizeClass);
+        _pages = pages;
+        (_pageCount, _pagesSizeClass) = (pageCount, sizeClass);
+    }
+
+    private struct Page
+    {
+        public GraphNode** Slots;
+        public int Count;
+        public byte SizeClass;
+    }
+}

@@ -1,0 +1,67 @@
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>One search for the documents within a distance. It hands on each hit as soon as it has found it.</summary>
+internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bool>? filter, Func<VectorHit, bool> accept) : INodeLabels
+{
+    // How many nodes beyond the range the walk follows. They lead it into the range, and around gaps in it.
+    private const int Ef = 64;
+
+    private readonly VectorIndex _index = query.Index;
+
+    // Redis compares in the precision of the distances, so a radius of 0.1 includes the float that is nearest to 0.1.
+    private readonly double _radius = query.Index.Field.Type == Schema.VectorType.Float64 ? radius : (float)radius;
+    private StepBudget _budget = new(query.Index);
+    private IdSet _seen = null!;
+    private bool _isStopped;
+
+    public IEnumerable<Step> Run(double epsilon)
+    {
+        using var memory = SearchMemory.Take(_index);
+        _seen = memory.Seen;
+        var reach = (float)(_radius + (Math.Abs(_radius) * epsilon));
+        if (float.IsFinite(reach) && _index.SuitsGraph(Ef))
+        {
+            for (var position = _index.UnlinkedCount; position >= 0 && !_isStopped; position--)
+            {
+                Consider(_index.UnlinkedAt(position));
+                if (_budget.IsSpent())
+                    yield return default;
+            }
+
+            foreach (var step in query.Walk(memory.Walk, Ef, reach, this).TakeWhile(_ => !_isStopped))
+                yield return step;
+            if (!query.HasGivenUp(memory.Walk, Ef))
+                yield break;
+        }
+
+        for (int document = 0, end = _index.DocumentLimit; document < end && !_isStopped; document++)
+        {
+            Consider(document);
+            if (_budget.IsSpent())
+                yield return default;
+        }
+    }
+
+    /// <summary>Every node counts for the walk, whatever the filter says: the range alone decides how far it goes.</summary>
+    public unsafe int LabelOf(GraphNode* node, float distance)
+    {
+        if (distance <= (float)_radius && !_isStopped)
+            Consider(VectorIndex.DocumentOf(node));
+        return 0;
+    }
+
+    private void Consider(int document)
+    {
+        if (!_index.Contains(document) || !_seen.Add(document))
+            return;
+        _budget.CountCalls(1);
+        if (filter?.Invoke(document) == false)
+            return;
+        _budget.CountComparison();
+        var distance = query.DistanceTo(document);
+        _isStopped = distance <= _radius && !accept(new VectorHit(document, distance));
+    }
+}

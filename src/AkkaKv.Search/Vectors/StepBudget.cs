@@ -1,0 +1,26 @@
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>Tells a search that goes through documents when a step is over.</summary>
+internal struct StepBudget(VectorIndex index)
+{
+    private const int UnitsPerStep = 16_384;
+
+    /// <summary>A call of the caller's filter, order or receiver.</summary>
+    private const int UnitsPerCall = 16;
+
+    private readonly int _unitsPerComparison = UnitsPerStep / index.ComparisonsPerStep;
+    private int _spent;
+
+    public void CountCalls(int calls) => _spent += calls * UnitsPerCall;
+
+    public void CountComparison() => _spent += _unitsPerComparison;
+
+    /// <summary>Counts a turn of a loop. If it returns true, the next step has begun.</summary>
+    public bool IsSpent()
+    {
+        if (++_spent < UnitsPerStep)
+            return false;
+        _spent = 0;
+        return true;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>The forms of a field's vectors: as a hash or a query has them, as a JSON array, and as the index stores them.</summary>
+internal static class VectorBytes
+{
+    /// <summary>Writes the <see cref="VectorField.VectorBytes"/> of a JSON value. False if it is not an array of as many numbers as the field has dimensions.</summary>
+    public static bool FromJson(JsonValue array, VectorField field, Span<byte> vector) => array.Kind == JsonKind.Array && field.Type switch
+    {
+        VectorType.Float32 => TryCopy(array, MemoryMarshal.Cast<byte, float>(vector)[..field.Dimensions]),
+        VectorType.Float64 => TryCopy(array, MemoryMarshal.Cast<byte, double>(vector)[..field.Dimensions]),
+        _ => TryCopy(array, MemoryMarshal.Cast<byte, Half>(vector)[..field.Dimensions]),
+    };
+
+    public static VectorFormat FormatOf(VectorField field) => new(field.Dimensions, Quantization.None, (field.Type, field.Metric) switch
+    {
+        (VectorType.Float16, VectorMetric.L2) => FloatKernel.Squares16,
+        (VectorType.Float32, VectorMetric.L2) => FloatKernel.Squares32,
+        (VectorType.Float64, VectorMetric.L2) => FloatKernel.Squares64,
+        (VectorType.Float16, _) => FloatKernel.Product16,
+        (VectorType.Float32, _) => FloatKernel.Product32,
+        _ => FloatKernel.Product64,
+    });
+
+    /// <summary>Writes a vector as it is stored and compared: normalized, if the metric is the cosine.</summary>
+    public static void Store(VectorField field, ReadOnlySpan<byte> vector, Span<byte> stored)
+    {
+        vector.CopyTo(stored);
+        if (field.Metric != VectorMetric.Cosine)
+            return;
+        if (field.Type == VectorType.Float32)
+            Normalize<float, float>(MemoryMarshal.Cast<byte, float>(stored));
+        else if (field.Type == VectorType.Float64)
+            Normalize<double, double>(MemoryMarshal.Cast<byte, double>(stored));
+        else
+            Normalize<Half, float>(MemoryMarshal.Cast<byte, Half>(stored));
+    }
+
+    private static bool TryCopy<T>(JsonValue array, Span<T> components)
+        where T : INumber<T>
+    {
+        var count = 0;
+        foreach (var element in array)
+        {
+            if (count == components.Length || !element.Value.IsNumber)
+                return false;
+            components[count++] = T.CreateTruncating(element.Value.Float);
+        }
+
+        return count == components.Length;
+    }
+
+    /// <summary>The length is rounded to <typeparamref name="TLength"/> before the division, which shows in the distances of Redis. A vector of zeros stays as it is.</summary>
+    private static void Normalize<T, TLength>(Span<T> components)
+        where T : INumber<T>
+        where TLength : INumber<TLength>
+    {
+        var squares = 0.0;
+        foreach (var component in components)
+            squares += double.CreateTruncating(component) * double.CreateTruncating(component);
+        var length = TLength.CreateTruncating(Math.Sqrt(squares));
+        if (TLength.IsZero(length))
+            return;
+        foreach (ref var component in components)
+            component = T.CreateTruncating(TLength.CreateTruncating(component) / length);
+    }
+}

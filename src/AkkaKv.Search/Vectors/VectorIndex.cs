@@ -1,0 +1,210 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>
+/// The vectors of one field, at most one for each document. All its memory is in the heap, and is freed with it. <see cref="VectorQuery"/> searches it.
+/// </summary>
+/// <remarks>
+/// A write never touches the graph of an HNSW field, because a link or a removal takes up to a millisecond. A new vector waits in the backlog, which searches
+/// compare one by one, and a removed one stays in the graph without a document. <see cref="LinkSome"/> catches up. Writers are not slowed down if it falls behind:
+/// the backlog takes no more memory than the graph would, and at worst a search costs what it costs in a FLAT field.
+/// </remarks>
+internal sealed unsafe class VectorIndex
+{
+    private readonly NativeHeap _heap;
+    private readonly NodeTable _byDocument;
+
+    // A node in it has its position as its id.
+    private readonly NodeTable _backlog;
+    private GraphMaintenance? _maintenance;
+
+    // The nodes of the graph that have lost their documents. In place of its owner each has the complement of the next one's address.
+    private GraphNode* _removed;
+
+    public VectorIndex(VectorField field, NativeHeap heap)
+    {
+        Field = field;
+        _heap = heap;
+        _byDocument = new NodeTable(heap);
+        _backlog = new NodeTable(heap);
+        Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
+
+        // With fewer links a graph falls apart.
+        *Graph = new GraphRoot { Format = VectorBytes.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
+        ComparisonsPerStep = GraphWalk.ComparisonsPerStep(Graph->Format);
+    }
+
+    public VectorField Field { get; }
+
+    /// <summary>How many documents have a vector.</summary>
+    public int Count => _byDocument.Count;
+
+    /// <summary>How many vectors are not linked yet. Always 0 in a FLAT field.</summary>
+    public int UnlinkedCount => _backlog.Count + (LinkingDocument >= 0 ? 1 : 0);
+
+    /// <summary>How many nodes the graph has, with those that wait for their removal.</summary>
+    public int GraphCount => Graph->Count;
+
+    /// <summary>No document with a vector has this id or a higher one.</summary>
+    public int DocumentLimit { get; private set; }
+
+    /// <summary>Counts the changes of vectors, so that a search can tell whether there was one since it began.</summary>
+    public long Changes { get; private set; }
+
+    public int ComparisonsPerStep { get; }
+
+    public GraphRoot* Graph { get; }
+
+    /// <summary>The working memory of the last search, for the next one.</summary>
+    public SearchMemory? SpareMemory { get; set; }
+
+    private bool HasGraph => Field.Algorithm == VectorAlgorithm.Hnsw;
+
+    private GraphEditor Editor => new(Graph, _heap);
+
+    private int LinkingDocument => _maintenance is { IsBusy: true } ? DocumentOf(_maintenance.Node) : -1;
+
+    /// <summary>Negative for a node that waits for its removal.</summary>
+    public static int DocumentOf(GraphNode* node) => (int)Math.Max((long)node->Owner, -1);
+
+    public bool Contains(int document) => _byDocument[document] != null;
+
+    /// <summary>Null if the document has no vector.</summary>
+    public GraphNode* NodeOf(int document) => _byDocument[document];
+
+    /// <summary>
+    /// The document at a position among the unlinked ones; negative if there is none. While the index changes, a vector only moves to a lower position or into the
+    /// graph, so a search that goes from <see cref="UnlinkedCount"/> down to 0 and then into the graph misses none.
+    /// </summary>
+    public int UnlinkedAt(int position) => position == 0 ? LinkingDocument : position <= _backlog.Count ? DocumentOf(_backlog[position - 1]) : -1;
+
+    /// <summary>Gives a document a vector of <see cref="VectorField.VectorBytes"/>. If it has this vector already, or memory runs out, nothing changes.</summary>
+    public void Set(int document, ReadOnlySpan<byte> vector)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(document);
+        ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Field.VectorBytes);
+        _byDocument.Reserve(document);
+        if (HasGraph)
+            _backlog.Reserve(_backlog.Count);
+        var node = Editor.Allocate(HasGraph ? GraphEditor.LevelOf(Mix(document)) : 0);
+        VectorBytes.Store(Field, vector, Graph->VectorOf(node));
+        var old = _byDocument[document];
+        if (old != null && Graph->VectorOf(old).SequenceEqual(Graph->VectorOf(node)))
+        {
+            Editor.Free(node);
+            return;
+        }
+
+        node->Owner = (byte*)document;
+        node->Id = -1;
+        _byDocument.Put(document, node);
+        DocumentLimit = Math.Max(DocumentLimit, document + 1);
+        Changes++;
+
+        // A vector with a NaN or an infinite component is infinitely far from all others. As a part of the graph it would lead nowhere.
+        if (HasGraph && float.IsFinite(Graph->Distance(node, node)))
+        {
+            node->Id = _backlog.Count;
+            _backlog.Put(node->Id, node);
+        }
+
+        if (old != null)
+            Retire(old);
+    }
+
+    /// <summary>Takes the vector from a document, if it has one. It needs no memory.</summary>
+    public void Remove(int document)
+    {
+        var node = _byDocument[document];
+        if (node == null)
+            return;
+        _byDocument.Clear(document);
+        Changes++;
+        Retire(node);
+    }
+
+    /// <summary>Does about 100 microseconds of work on the graph. False if there was none to do.</summary>
+    public bool LinkSome()
+    {
+        if (_maintenance is not { IsBusy: true } && _removed == null && _backlog.Count == 0)
+            return false;
+        _maintenance ??= new GraphMaintenance(Graph, Editor, Field.EfConstruction);
+        var budget = ComparisonsPerStep;
+        while (budget > 0 && (_maintenance.IsBusy || TryBeginNext(_maintenance)))
+            _maintenance.Advance(ref budget);
+        return true;
+    }
+
+    /// <summary>
+    /// Whether comparing with so many documents that pass a filter is cheaper than a search of the graph, which must visit more nodes the fewer pass.
+    /// </summary>
+    public bool PrefersCandidates(long candidates, NearestRequest request)
+    {
+        const double comparisonsPerKeptNode = 16;
+        return !SuitsGraph(request) || (double)candidates * (candidates - UnlinkedCount) <= comparisonsPerKeptNode * EfOf(request) * GraphCount;
+    }
+
+    public bool SuitsGraph(NearestRequest request) => !request.IsExact && SuitsGraph(EfOf(request));
+
+    /// <summary>A small graph, or one that lacks most vectors, saves too little to give up exact results for.</summary>
+    public bool SuitsGraph(int ef)
+    {
+        const int nodesMin = 1000;
+        const long nodesPerKeptNodeMin = 8;
+        var linked = Math.Min(GraphCount, Count - UnlinkedCount);
+        return linked > Math.Max(nodesMin, nodesPerKeptNodeMin * ef) && linked > UnlinkedCount;
+    }
+
+    public int EfOf(NearestRequest request) => Math.Max(request.Count, request.EfRuntime ?? Field.EfRuntime);
+
+    // The finalizer of SplitMix64.
+    private static ulong Mix(int document)
+    {
+        var hash = ((ulong)document + 1) * 0x9E3779B97F4A7C15;
+        hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
+        hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
+        return hash ^ (hash >> 31);
+    }
+
+    /// <summary>Removals come first, so that the graph never has more nodes than the field once had vectors.</summary>
+    private bool TryBeginNext(GraphMaintenance maintenance)
+    {
+        if (_removed != null)
+        {
+            maintenance.BeginRemoval(_removed);
+            _removed = (GraphNode*)~(nint)_removed->Owner;
+        }
+        else if (_backlog.Count > 0)
+        {
+            Editor.MakeRoom();
+            var node = _backlog[_backlog.Count - 1];
+            _backlog.Clear(node->Id);
+            maintenance.BeginInsertion(node);
+        }
+
+        return maintenance.IsBusy;
+    }
+
+    private void Retire(GraphNode* node)
+    {
+        if ((uint)node->Id < (uint)Graph->Count && Graph->Nodes[node->Id] == node)
+        {
+            node->Owner = (byte*)~(nint)_removed;
+            _removed = node;
+            return;
+        }
+
+        if (node->Id >= 0)
+        {
+            var last = _backlog[_backlog.Count - 1];
+            last->Id = node->Id;
+            _backlog.Put(last->Id, last);
+            _backlog.Clear(_backlog.Count - 1);
+        }
+
+        Editor.Free(node);
+    }
+}
