@@ -1,0 +1,110 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>FT.CREATE's FILTER. It runs for every write, so it copies values into a reused buffer, and not into arrays as <see cref="DocumentReader"/> does.</summary>
+internal sealed class DocumentFilter
+{
+    /// <summary>How many different properties the expression may name.</summary>
+    public const int PropertiesMax = 1024;
+
+    private readonly List<FieldSource> _sources = [];
+    private readonly Evaluation _evaluation = new();
+    private readonly JsonPathEvaluator? _paths;
+    private readonly Expression _expression;
+    private readonly Value[] _row;
+    private JsonWriter? _json;
+
+    private DocumentFilter(IndexDefinition definition, string text)
+    {
+        Dictionary<string, int> columns = [];
+        _expression = ExpressionParser.Parse(text, name =>
+        {
+            if (columns.TryAdd(name, _sources.Count))
+            {
+                _sources.Add(_sources.Count < PropertiesMax
+                    ? new FieldSource(definition, name)
+                    : throw new SearchException($"FILTER names more than {PropertiesMax} properties"));
+            }
+
+            return columns[name];
+        });
+        _row = new Value[_sources.Count];
+        _paths = definition.On == DocumentType.Json ? new JsonPathEvaluator() : null;
+    }
+
+    /// <summary>The filter of an index; null if it has none.</summary>
+    /// <exception cref="SearchException">The expression is wrong.</exception>
+    public static DocumentFilter? Of(IndexDefinition definition) => definition.Filter is { } text ? new DocumentFilter(definition, text) : null;
+
+    /// <summary>Whether a key of the index's type is indexed. It is not if the expression fails, as it does for a missing field outside of <c>exists</c>.</summary>
+    public bool Accepts(Database database, Entry entry, long nowMs)
+    {
+        _evaluation.Begin(_row);
+        _paths?.Begin(database.ReadJson(entry));
+        for (int i = 0; i < _row.Length; i++)
+        {
+            FieldSource source = _sources[i];
+            _row[i] = source.IsKey ? Copy(entry.Key) : _paths is null ? ReadField(database.ReadHash(entry, nowMs), source) : ReadPath(_paths, source);
+        }
+
+        bool accepts = _expression.Evaluate(_evaluation).IsTrue && _evaluation.Failure is null;
+
+        // An idle index keeps no copy of a large value.
+        Array.Clear(_row);
+        _evaluation.Texts.Reset();
+        _paths?.Trim();
+        return accepts;
+    }
+
+    private Value ReadField(HashView hash, FieldSource source)
+    {
+        if (!hash.TryGet(source.Identifier, out Element element))
+        {
+            return default;
+        }
+
+        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[Element.ScratchSize]);
+        return source.Field is NumericField && NumberText.TryParse(text, out double number) ? Value.Of(number) : Copy(text);
+    }
+
+    private Value ReadPath(JsonPathEvaluator paths, FieldSource source)
+    {
+        if (source.Path is null || !paths.TrySelect(source.Path, withLocations: false) || paths.Matches.Count == 0)
+        {
+            return default;
+        }
+
+        JsonValue value = paths.Matches[0];
+        return value.Kind switch
+        {
+            JsonKind.Null => Value.Null,
+            JsonKind.Boolean => Value.Of(value.Boolean),
+            JsonKind.String => Copy(value.Text),
+            _ => value.IsNumber ? Value.Of(value.Float) : Print(value),
+        };
+    }
+
+    private Value Print(JsonValue container)
+    {
+        _json ??= new JsonWriter();
+        try
+        {
+            _json.LengthLimit = (int)Math.Max(Evaluation.RowWorkMaxBytes - _evaluation.WorkBytes, 0);
+            _json.Write(container);
+            return _json.IsTooLong ? _evaluation.Fail("A value is too long") : Copy(_json.Written);
+        }
+        finally
+        {
+            _json.Reset();
+        }
+    }
+
+    private Value Copy(ReadOnlySpan<byte> text) => _evaluation.TrySpend(text.Length) ? _evaluation.Texts.Copy(text) : Value.Null;
+}

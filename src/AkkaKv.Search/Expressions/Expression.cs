@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>A parsed expression of APPLY or FILTER. It keeps no state between rows.</summary>
+internal abstract class Expression
+{
+    /// <summary>The value for the current row; never a missing one.</summary>
+    public abstract Value Evaluate(Evaluation evaluation);
+}
+
+/// <summary>A number, a string, NULL or a parameter.</summary>
+internal sealed class Literal(Value value) : Expression
+{
+    public override Value Evaluate(Evaluation evaluation) => value;
+}
+
+/// <summary><c>@name</c>.</summary>
+internal sealed class Property(string name, int column) : Expression
+{
+    private readonly string _missing = $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}";
+
+    public int Column => column;
+
+    public override Value Evaluate(Evaluation evaluation) =>
+        evaluation.Row[column] is { Kind: not ValueKind.Missing } value ? value : evaluation.Fail(_missing);
+}
+
+/// <summary><c>exists(operand)</c>, the only place where a property may be missing.</summary>
+internal sealed class Existence(Expression operand) : Expression
+{
+    public override Value Evaluate(Evaluation evaluation) =>
+        Value.Of(!(operand is Property property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
+}
+
+/// <summary><c>!operand</c>.</summary>
+internal sealed class Negation(Expression operand) : Expression
+{
+    public override Value Evaluate(Evaluation evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);
+}
+
+/// <summary><c>case(condition, a, b)</c>, which evaluates only the branch that it takes.</summary>
+internal sealed class Choice(Expression condition, Expression ifTrue, Expression ifFalse) : Expression
+{
+    public override Value Evaluate(Evaluation evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
+}
+
+/// <summary>Operators of one precedence, applied from the left. They are a list, so that a long chain is not a deep tree.</summary>
+internal sealed class OperatorChain(Expression first, (Operator Operator, Expression Operand)[] rest) : Expression
+{
+    public override Value Evaluate(Evaluation evaluation)
+    {
+        Value result = first.Evaluate(evaluation);
+        foreach ((Operator sign, Expression operand) in rest)
+        {
+            if (sign is Operator.Or or Operator.And && result.IsTrue == (sign == Operator.Or))
+            {
+                return Value.Of(result.IsTrue);
+            }
+
+            result = Operators.Apply(sign, result, operand.Evaluate(evaluation), evaluation);
+        }
+
+        return result;
+    }
+}
+
+/// <summary>A function whose arguments are all evaluated first.</summary>
+internal sealed class Call(Function function, Expression[] arguments) : Expression
+{
+    private const int ArgumentsOnStack = 8;
+
+    public override Value Evaluate(Evaluation evaluation)
+    {
+        var few = default(FewValues);
+        Span<Value> values = arguments.Length <= ArgumentsOnStack ? few[..arguments.Length] : new Value[arguments.Length];
+        long bytes = Evaluation.OperationBytes;
+        for (int i = 0; i < values.Length; i++)
+        {
+            values[i] = arguments[i].Evaluate(evaluation);
+            bytes += Evaluation.OperationBytes + values[i].Length;
+        }
+
+        return evaluation.TrySpend(bytes) ? function(values, evaluation) : Value.Null;
+    }
+
+    [InlineArray(ArgumentsOnStack)]
+    private struct FewValues
+    {
+        private Value _first;
+    }
+}

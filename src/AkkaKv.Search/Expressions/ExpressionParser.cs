@@ -1,0 +1,260 @@
+using System.Text;
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>Parses the language of APPLY and FILTER. From the loosest to the tightest: <c>||</c>, <c>&amp;&amp;</c>, <c>!</c>, comparisons, <c>+ -</c>, <c>* / %</c>, <c>^</c>.</summary>
+internal sealed class ExpressionParser
+{
+    /// <summary>The length of an expression, and of all expressions of one request together.</summary>
+    public const int LengthMax = 256 * 1024;
+
+    /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>
+    public const int DepthMax = 64;
+
+    private const int QuotedLengthMax = 32;
+
+    // Within a level, a sign stands before any other that it starts with.
+    private static readonly (string Sign, Operator Operator)[][] Levels =
+    [
+        [("||", Operator.Or)],
+        [("&&", Operator.And)],
+        [
+            ("==", Operator.Equal), ("!=", Operator.NotEqual), ("<=", Operator.LessOrEqual), (">=", Operator.GreaterOrEqual),
+            ("<", Operator.Less), (">", Operator.Greater),
+        ],
+        [("+", Operator.Add), ("-", Operator.Subtract)],
+        [("*", Operator.Multiply), ("/", Operator.Divide), ("%", Operator.Remainder)],
+        [("^", Operator.Power)],
+    ];
+
+    private readonly string _text;
+    private readonly Func<string, int> _columnOf;
+    private readonly IReadOnlyDictionary<string, byte[]>? _parameters;
+    private int _position;
+    private int _depth;
+
+    private ExpressionParser(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters) =>
+        (_text, _columnOf, _parameters) = (text, columnOf, parameters);
+
+    private enum Level
+    {
+        Or,
+        And,
+        Comparison,
+        Sum,
+        Product,
+        Power,
+        Operand,
+    }
+
+    /// <param name="text">One character for each byte.</param>
+    /// <param name="columnOf">Gives the place of a property in the row, or throws.</param>
+    /// <param name="parameters">The values of <c>$name</c>.</param>
+    public static Expression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
+    {
+        CheckLength(text.Length);
+        var parser = new ExpressionParser(text, columnOf, parameters);
+        Expression expression = parser.Read(Level.Or);
+        return parser._position == text.Length ? expression : throw parser.ErrorAt(parser._position);
+    }
+
+    public static void CheckLength(long length)
+    {
+        if (length > LengthMax)
+        {
+            throw new SearchException($"Expressions are longer than {LengthMax} bytes");
+        }
+    }
+
+    private static bool IsBlank(char c) => c <= ' ';
+
+    private static bool IsInName(char c) => char.IsAsciiLetterOrDigit(c) || c == '_' || c > '\x7f';
+
+    private Expression Read(Level level)
+    {
+        if (level == Level.Operand)
+        {
+            return ReadOperand();
+        }
+
+        Expression first = Read(level + 1);
+        List<(Operator, Expression)>? rest = null;
+
+        // Comparisons do not chain: the second one is left over, and so is a syntax error.
+        while ((rest is null || level != Level.Comparison) && TryTakeOperator(level, out Operator sign))
+        {
+            (rest ??= []).Add((sign, level == Level.Power ? ReadNested(Level.Power) : Read(level + 1)));
+        }
+
+        return rest is null ? first : new OperatorChain(first, [.. rest]);
+    }
+
+    private Expression ReadNested(Level level)
+    {
+        if (++_depth > DepthMax)
+        {
+            throw ErrorAt(_position, $"The expression is nested more than {DepthMax} levels deep");
+        }
+
+        Expression expression = Read(level);
+        _depth--;
+        return expression;
+    }
+
+    private Expression ReadOperand()
+    {
+        SkipWhile(IsBlank);
+        int start = _position;
+        if (TryTake("("))
+        {
+            Expression inner = ReadNested(Level.Or);
+            return TryTake(")") ? inner : throw ErrorAt(_position);
+        }
+
+        if (TryTake("!"))
+        {
+            return new Negation(ReadNested(Level.Comparison));
+        }
+
+        if (TryTake("@"))
+        {
+            string name = ReadName(start);
+            return new Property(name, _columnOf(name));
+        }
+
+        if (TryTake("$"))
+        {
+            string name = ReadName(start);
+            return new Literal(Value.Of(_parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`")));
+        }
+
+        return Peek() switch
+        {
+            '"' or '\'' => ReadString(),
+            char c when char.IsAsciiLetter(c) => ReadSymbol(),
+            _ => ReadNumber(),
+        };
+    }
+
+    private string ReadName(int start)
+    {
+        var name = new StringBuilder();
+        while (TrySkipEscape() || IsInName(Peek()))
+        {
+            name.Append(_text[_position++]);
+        }
+
+        return name.Length > 0 ? name.ToString() : throw ErrorAt(start);
+    }
+
+    private Literal ReadString()
+    {
+        int start = _position++;
+        var bytes = new List<byte>();
+        while (_position < _text.Length)
+        {
+            if (!TrySkipEscape() && Peek() == _text[start])
+            {
+                _position++;
+                return new Literal(Value.Of([.. bytes]));
+            }
+
+            bytes.Add((byte)_text[_position++]);
+        }
+
+        throw ErrorAt(start, "The string has no end");
+    }
+
+    private Literal ReadNumber()
+    {
+        int start = _position;
+        _position += Peek() is '+' or '-' ? 1 : 0;
+        SkipWhile(static c => char.IsAsciiLetterOrDigit(c) || c == '.');
+        if (_position > start && _text[_position - 1] is 'e' or 'E' && Peek() is '+' or '-')
+        {
+            _position++;
+            SkipWhile(char.IsAsciiDigit);
+        }
+
+        return NumberText.TryParse(Encoding.Latin1.GetBytes(_text, start, _position - start), out double number)
+            ? new Literal(Value.Of(number))
+            : throw ErrorAt(start);
+    }
+
+    private Expression ReadSymbol()
+    {
+        int start = _position;
+        SkipWhile(IsInName);
+        string name = _text[start.._position];
+        if (!TryTake("("))
+        {
+            return name switch
+            {
+                "NULL" => new Literal(Value.Null),
+                "inf" => new Literal(Value.Of(double.PositiveInfinity)),
+                _ => throw ErrorAt(start, $"Unknown symbol '{name}'"),
+            };
+        }
+
+        List<Expression> arguments = [];
+        while (!TryTake(")"))
+        {
+            arguments.Add(arguments.Count == 0 || TryTake(",") ? ReadNested(Level.Or) : throw ErrorAt(_position));
+        }
+
+        return FunctionTable.TryCall(name, [.. arguments], out string problem) ?? throw ErrorAt(start, problem);
+    }
+
+    private bool TryTakeOperator(Level level, out Operator found)
+    {
+        foreach ((string sign, Operator candidate) in Levels[(int)level])
+        {
+            if (TryTake(sign))
+            {
+                found = candidate;
+                return true;
+            }
+        }
+
+        found = default;
+        return false;
+    }
+
+    private bool TryTake(string sign)
+    {
+        SkipWhile(IsBlank);
+        bool isThere = _text.AsSpan(_position).StartsWith(sign);
+        _position += isThere ? sign.Length : 0;
+        return isThere;
+    }
+
+    /// <summary>A backslash escapes punctuation and blanks. Before a letter or a digit it stands for itself.</summary>
+    private bool TrySkipEscape()
+    {
+        bool isEscape = Peek() == '\\' && _position + 1 < _text.Length && (_text[_position + 1] == '_' || !IsInName(_text[_position + 1]));
+        _position += isEscape ? 1 : 0;
+        return isEscape;
+    }
+
+    private void SkipWhile(Func<char, bool> test)
+    {
+        while (_position < _text.Length && test(_text[_position]))
+        {
+            _position++;
+        }
+    }
+
+    private char Peek() => _position < _text.Length ? _text[_position] : '\0';
+
+    private SearchException ErrorAt(int offset, string? reason = null)
+    {
+        int end = Math.Min(offset + 1, _text.Length);
+        while (end < _text.Length && end - offset < QuotedLengthMax && IsInName(_text[end]))
+        {
+            end++;
+        }
+
+        return new SearchException($"Syntax error at offset {offset} near '{_text[offset..end]}'{(reason is null ? "" : ": " + reason)}");
+    }
+}

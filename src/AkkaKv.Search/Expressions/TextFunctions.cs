@@ -1,0 +1,200 @@
+using System.Text;
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>The functions on strings. As in Redis, they count bytes, and only ASCII letters have a case.</summary>
+internal static class TextFunctions
+{
+    /// <summary>As in Redis, <c>split</c> drops the items beyond these.</summary>
+    public const int SplitItemsMax = 1024;
+
+    private const int QuotedLengthMax = 64;
+
+    public static Value Lower(ReadOnlySpan<Value> arguments, Evaluation evaluation) => ChangeCase(arguments[0], 'A', evaluation);
+
+    public static Value Upper(ReadOnlySpan<Value> arguments, Evaluation evaluation) => ChangeCase(arguments[0], 'a', evaluation);
+
+    public static Value Length(ReadOnlySpan<Value> arguments, Evaluation evaluation) =>
+        AreTexts("strlen", arguments, evaluation) ? Value.Of(arguments[0].Length) : Value.Null;
+
+    public static Value StartsWith(ReadOnlySpan<Value> arguments, Evaluation evaluation) =>
+        Value.Of(AreTexts("startswith", arguments, evaluation) && arguments[0].Bytes.StartsWith(arguments[1].Bytes));
+
+    /// <summary>The number of occurrences, which may overlap.</summary>
+    public static Value Contains(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        ReadOnlySpan<byte> text = arguments[0].Bytes, sought = arguments[1].Bytes;
+        if (!AreTexts("contains", arguments, evaluation) || !TrySpendOnSearch(text.Length, sought.Length, evaluation))
+        {
+            return Value.Null;
+        }
+
+        if (sought.IsEmpty)
+        {
+            return Value.Of(text.Length + 1);
+        }
+
+        int count = 0;
+        while (text.IndexOf(sought) is >= 0 and int found && evaluation.TrySpend(Evaluation.OperationBytes))
+        {
+            count++;
+            text = text[(found + 1)..];
+        }
+
+        return Value.Of(count);
+    }
+
+    /// <summary>A negative offset counts from the end, and a negative length leaves that many bytes off.</summary>
+    public static Value Substring(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        if (arguments[0].Kind != ValueKind.Text)
+        {
+            return evaluation.Fail("Invalid type for substr. Expected string");
+        }
+
+        if (!arguments[1].TryGetNumber(out double offset) || !arguments[2].TryGetNumber(out double count))
+        {
+            return evaluation.Fail("Invalid type for substr. Expected numbers for the offset and the length");
+        }
+
+        int size = arguments[0].Length;
+        long start = (int)offset < 0 ? (long)size + (int)offset : (int)offset;
+
+        // In Redis, an offset before the start is the same as one behind the end.
+        int left = start < 0 || start > size ? 0 : size - (int)start;
+        return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
+    }
+
+    public static Value ToNumber(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        Value value = arguments[0];
+        return value.TryGetNumber(out double number)
+            ? Value.Of(number)
+            : evaluation.Fail($"to_number: cannot convert string '{(value.Kind == ValueKind.Text ? Quote(value.Bytes) : "(null)")}'");
+    }
+
+    public static Value ToText(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        AppendText(arguments[0], evaluation.Texts);
+        return evaluation.Texts.Finish();
+    }
+
+    /// <summary>Knows <c>%s</c> and <c>%%</c>.</summary>
+    public static Value Format(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        if (!AreTexts("format", arguments[..1], evaluation))
+        {
+            return Value.Null;
+        }
+
+        ValueWriter texts = evaluation.Texts;
+        ReadOnlySpan<byte> format = arguments[0].Bytes;
+        int next = 1;
+        while (format.IndexOf((byte)'%') is >= 0 and int found && evaluation.TrySpend(Evaluation.OperationBytes))
+        {
+            texts.Append(format[..found]);
+            switch (format[(found + 1)..])
+            {
+                case []:
+                    return evaluation.Fail("Bad format string!");
+                case [(byte)'%', ..]:
+                    texts.Append("%"u8);
+                    break;
+                case [_, ..] when next == arguments.Length:
+                    return evaluation.Fail("Not enough arguments for format");
+                case [(byte)'s', ..]:
+                    texts.Append(arguments[next].IsNullOrMissing ? "(null)"u8 : []);
+                    AppendText(arguments[next++], texts);
+                    break;
+                default:
+                    return evaluation.Fail("Unknown format specifier passed");
+            }
+
+            format = format[(found + 2)..];
+        }
+
+        texts.Append(format);
+        return texts.Finish();
+    }
+
+    /// <summary>Splits at any byte of the second argument, trims those of the third, and drops empty items.</summary>
+    public static Value Split(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        ReadOnlySpan<byte> separators = arguments.Length > 1 ? arguments[1].Bytes : ","u8;
+        ReadOnlySpan<byte> trimmed = arguments.Length > 2 ? arguments[2].Bytes : " "u8;
+        Value text = arguments[0];
+        if (!AreTexts("split", arguments, evaluation) || !evaluation.TrySpend((long)text.Length * (separators.Length + trimmed.Length)))
+        {
+            return Value.Null;
+        }
+
+        int count = 0;
+        for (int start = 0; start < text.Length && count < SplitItemsMax && evaluation.TrySpend(Evaluation.OperationBytes);)
+        {
+            int found = text.Bytes[start..].IndexOfAny(separators);
+            int end = found < 0 ? text.Length : start + found;
+            ReadOnlySpan<byte> item = text.Bytes[start..end].TrimStart(trimmed);
+            if (!item.IsEmpty)
+            {
+                evaluation.Texts.Encode(text.Slice(end - item.Length, item.TrimEnd(trimmed).Length));
+                count++;
+            }
+
+            start = end + 1;
+        }
+
+        return evaluation.Texts.Finish().AsList(count);
+    }
+
+    /// <summary>Fails the row if an argument is not a string.</summary>
+    public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    {
+        for (int i = 0; i < arguments.Length; i++)
+        {
+            if (arguments[i].Kind != ValueKind.Text)
+            {
+                evaluation.Fail($"Invalid type for argument {i} in function '{function}'. Expected string");
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // At worst the sought text is compared at every position, a vector of bytes at a time.
+    private static bool TrySpendOnSearch(long textLength, int soughtLength, Evaluation evaluation) =>
+        evaluation.TrySpend(Math.Max(textLength - soughtLength, 0) * (soughtLength / 32));
+
+    private static string Quote(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text[..Math.Min(text.Length, QuotedLengthMax)]);
+
+    private static void AppendText(in Value value, ValueWriter texts)
+    {
+        if (value.Kind == ValueKind.Number)
+        {
+            Span<byte> digits = stackalloc byte[NumberText.LengthMax];
+            texts.Append(digits[..NumberText.Format(value.Number, digits)]);
+        }
+        else if (value.Kind == ValueKind.Text)
+        {
+            texts.Append(value.Bytes);
+        }
+    }
+
+    private static Value ChangeCase(in Value value, char firstLetter, Evaluation evaluation)
+    {
+        if (value.Kind != ValueKind.Text)
+        {
+            return Value.Null;
+        }
+
+        ReadOnlySpan<byte> text = value.Bytes;
+        Span<byte> changed = evaluation.Texts.Take(text.Length);
+        for (int i = 0; i < text.Length; i++)
+        {
+            changed[i] = (uint)(text[i] - firstLetter) <= 'z' - 'a' ? (byte)(text[i] ^ ('a' - 'A')) : text[i];
+        }
+
+        return evaluation.Texts.Finish();
+    }
+}

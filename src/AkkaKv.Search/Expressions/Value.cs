@@ -1,0 +1,90 @@
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>The kinds of values, in the order in which SORTBY puts them. The numbers are also their tags in encoded rows.</summary>
+internal enum ValueKind : byte
+{
+    /// <summary>The row has no such property.</summary>
+    Missing,
+    Null,
+    Number,
+    Text,
+
+    /// <summary>Values that are not lists themselves.</summary>
+    List,
+}
+
+/// <summary>A property of a row, or the result of an expression. A text or a list refers to bytes that it does not own.</summary>
+internal readonly struct Value
+{
+    private readonly byte[]? _array;
+    private readonly int _start;
+
+    private Value(ValueKind kind, double number, byte[]? array = null, int start = 0, int length = 0) =>
+        (Kind, Number, _array, _start, Length) = (kind, number, array, start, length);
+
+    public static Value Null => new(ValueKind.Null, 0);
+
+    public ValueKind Kind { get; }
+
+    /// <summary>The value of a number, or the number of items in a list.</summary>
+    public double Number { get; }
+
+    /// <summary>The length of <see cref="Bytes"/>.</summary>
+    public int Length { get; }
+
+    /// <summary>A text, or the encoded items of a list. Empty for other kinds.</summary>
+    public ReadOnlySpan<byte> Bytes => new(_array, _start, Length);
+
+    /// <summary>Reads the values that are encoded in <see cref="Bytes"/>.</summary>
+    public ValueReader Items => new(_array ?? [], _start, Length);
+
+    public bool IsNullOrMissing => Kind <= ValueKind.Null;
+
+    /// <summary>Whether FILTER keeps a row with this result.</summary>
+    public bool IsTrue => Kind == ValueKind.Number ? Number != 0 : Length > 0;
+
+    public static Value Of(double number) => new(ValueKind.Number, number);
+
+    public static Value Of(bool truth) => Of(truth ? 1 : 0);
+
+    public static Value Of(byte[] text) => OfText(text, 0, text.Length);
+
+    public static Value OfText(byte[] array, int start, int length) => new(ValueKind.Text, 0, array, start, length);
+
+    /// <summary>The order of SORTBY. It is total, which the comparison operators are not: kinds do not mix, and NaN is the lowest number.</summary>
+    public static int Compare(in Value left, in Value right)
+    {
+        if (left.Kind != right.Kind)
+        {
+            return left.Kind < right.Kind ? -1 : 1;
+        }
+
+        return left.Kind switch
+        {
+            ValueKind.Number => left.Number.CompareTo(right.Number),
+            ValueKind.List => Compare(left.FirstOrSelf(), right.FirstOrSelf()),
+            _ => Math.Sign(left.Bytes.SequenceCompareTo(right.Bytes)),
+        };
+    }
+
+    /// <summary>The list of the <paramref name="count"/> values that are encoded in this text.</summary>
+    public Value AsList(int count) => new(ValueKind.List, count, _array, _start, Length);
+
+    /// <summary>A part of a text.</summary>
+    public Value Slice(int start, int length) => new(ValueKind.Text, 0, _array, _start + start, length);
+
+    /// <summary>The same value in an array of its own, so that it outlives its row.</summary>
+    public Value Copy() => _array is null ? this : new Value(Kind, Number, Bytes.ToArray(), 0, Length);
+
+    /// <summary>A list is compared as its first item.</summary>
+    public Value FirstOrSelf() => Kind != ValueKind.List ? this : Length == 0 ? Null : Items.ReadItem();
+
+    /// <summary>A number, or a text that is one.</summary>
+    public bool TryGetNumber(out double number)
+    {
+        number = Number;
+        return Kind == ValueKind.Number || (Kind == ValueKind.Text && NumberText.TryParse(Bytes, out number));
+    }
+}

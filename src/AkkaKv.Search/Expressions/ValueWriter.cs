@@ -1,0 +1,90 @@
+using System.Buffers.Binary;
+
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>Builds texts and encodes values, one piece after the other in a reused array. A finished piece stays valid until <see cref="Reset"/>.</summary>
+internal sealed class ValueWriter
+{
+    private const int CapacityMin = 256;
+    private const int KeptCapacityMax = 256 * 1024;
+
+    private byte[] _array = [];
+    private int _start;
+    private int _end;
+
+    /// <summary>The piece that is being built.</summary>
+    public ReadOnlySpan<byte> Pending => _array.AsSpan(_start, _end - _start);
+
+    /// <summary>The bytes that <see cref="Encode(in Value)"/> writes at most.</summary>
+    public static int SizeOf(in Value value) => 1 + sizeof(double) + value.Length;
+
+    /// <summary>Adds <paramref name="length"/> bytes to the piece, which the caller fills.</summary>
+    public Span<byte> Take(int length)
+    {
+        if (length > _array.Length - _end)
+        {
+            // Finished pieces stay in the old array, to which their values refer.
+            byte[] larger = GC.AllocateUninitializedArray<byte>(Math.Max(Math.Max(CapacityMin, 2 * _end), Pending.Length + length));
+            Pending.CopyTo(larger);
+            (_array, _start, _end) = (larger, 0, _end - _start);
+        }
+
+        _end += length;
+        return _array.AsSpan(_end - length, length);
+    }
+
+    public void Append(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
+
+    /// <summary>Equal values get equal bytes, so groups and sets can be keyed by them.</summary>
+    public void Encode(in Value value)
+    {
+        Take(1)[0] = (byte)value.Kind;
+        if (value.Kind == ValueKind.Number)
+        {
+            // Adding zero turns -0 into 0.
+            BinaryPrimitives.WriteDoubleBigEndian(Take(sizeof(double)), double.IsNaN(value.Number) ? double.NaN : value.Number + 0.0);
+        }
+        else if (!value.IsNullOrMissing)
+        {
+            if (value.Kind == ValueKind.List)
+            {
+                BinaryPrimitives.WriteInt32BigEndian(Take(sizeof(int)), (int)value.Number);
+            }
+
+            BinaryPrimitives.WriteInt32BigEndian(Take(sizeof(int)), value.Length);
+            Append(value.Bytes);
+        }
+    }
+
+    public void Encode(ReadOnlySpan<Value> values)
+    {
+        foreach (ref readonly Value value in values)
+        {
+            Encode(value);
+        }
+    }
+
+    /// <summary>Ends the piece, and returns it as a text.</summary>
+    public Value Finish()
+    {
+        Value text = Value.OfText(_array, _start, _end - _start);
+        _start = _end;
+        return text;
+    }
+
+    /// <summary>A piece that is a copy of <paramref name="text"/>.</summary>
+    public Value Copy(ReadOnlySpan<byte> text)
+    {
+        Append(text);
+        return Finish();
+    }
+
+    public void Reset()
+    {
+        (_start, _end) = (0, 0);
+        if (_array.Length > KeptCapacityMax)
+        {
+            _array = [];
+        }
+    }
+}
