@@ -40,6 +40,15 @@ public sealed record IndexDefinition
     /// <summary>NOFREQS: a word counts once in a document.</summary>
     public bool NoFrequencies { get; init; }
 
+    /// <summary>NOHL. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    public bool NoHighlights { get; init; }
+
+    /// <summary>NOFIELDS. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    public bool NoFields { get; init; }
+
+    /// <summary>MAXTEXTFIELDS. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    public bool HasMaxTextFields { get; init; }
+
     /// <summary>SKIPINITIALSCAN: the keys that exist at FT.CREATE are left out.</summary>
     public bool SkipsInitialScan { get; init; }
 

@@ -1,0 +1,88 @@
+using AkkaKv.Protocol;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Queries;
+
+/// <summary>An attribute of a clause, or an option inside a KNN clause.</summary>
+/// <param name="Name">As the query spells it, without a dollar sign.</param>
+/// <param name="Value">With a parameter filled in.</param>
+internal readonly record struct QueryAttribute(string Name, byte[] Value)
+{
+    /// <summary>The name in lower case.</summary>
+    public string Key => Name.ToLowerInvariant();
+
+    /// <summary>Reads the value of the attribute that <paramref name="name"/> names.</summary>
+    public static QueryAttribute Read(QueryReader reader, in QueryToken name) =>
+        new(SearchErrors.Show(name.Text.Span), reader.ValueOf(reader.TakeValue()).ToArray());
+}
+
+/// <summary>Reads <c>=>{$name: value; …}</c>.</summary>
+internal static class QueryAttributes
+{
+    /// <summary>Reads the list, from its arrow on.</summary>
+    public static List<QueryAttribute> Read(QueryReader reader)
+    {
+        reader.Take();
+        reader.Expect('{');
+        List<QueryAttribute> attributes = [];
+        do
+        {
+            reader.CountPart();
+            if (reader.Next.Kind == TokenKind.Parameter)
+            {
+                QueryToken name = reader.Take();
+                reader.Expect(':');
+                attributes.Add(QueryAttribute.Read(reader, name));
+            }
+        }
+        while (reader.Accept(';'));
+
+        reader.Expect('}');
+        return attributes;
+    }
+
+    /// <summary>Reads the list and applies it to the node before it.</summary>
+    public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauses vectors)
+    {
+        foreach (QueryAttribute attribute in Read(reader))
+        {
+            node = node is null ? null : attribute.Key switch
+            {
+                "weight" => node with { Weight = WeightOf(attribute) },
+                "slop" => WithPositions(reader, node, SlopOf(attribute), null),
+                "inorder" => WithPositions(reader, node, null, BooleanOf(attribute)),
+                "phonetic" => BooleanOf(attribute) ? throw SearchErrors.NotSupported("$phonetic") : node,
+                _ => node is VectorRangeNode range ? vectors.Apply(range, attribute) : throw Unknown(attribute),
+            };
+        }
+
+        return node;
+    }
+
+    /// <summary>The value of <c>$weight</c>.</summary>
+    public static double WeightOf(QueryAttribute attribute) =>
+        NumberText.TryParse(attribute.Value, out double weight) && weight is >= 0 and <= float.MaxValue ? weight : throw Invalid(attribute);
+
+    /// <summary>The error for an attribute that its clause does not have.</summary>
+    public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
+
+    // Distance and order mean something only among several words. A slop of -1 is that of the whole query.
+    private static QueryNode WithPositions(QueryReader reader, QueryNode node, int? slop, bool? isInOrder) =>
+        node is AndNode words && !reader.Index.NoOffsets
+            ? words with { Slop = slop >= 0 ? slop : words.Slop, IsInOrder = (isInOrder ?? words.IsInOrder) || reader.Options.IsInOrder }
+            : node;
+
+    private static int SlopOf(QueryAttribute attribute) =>
+        DecimalNumber.TryParse(attribute.Value, out long slop) && slop >= -1 ? (int)Math.Min(slop, int.MaxValue) : throw Invalid(attribute);
+
+    private static bool BooleanOf(QueryAttribute attribute) => SearchErrors.Show(attribute.Value).ToLowerInvariant() switch
+    {
+        "true" or "1" => true,
+        "false" or "0" => false,
+        _ => throw Invalid(attribute),
+    };
+
+    private static SearchException Invalid(QueryAttribute attribute) =>
+        new($"Invalid value ({SearchErrors.Show(attribute.Value)}) for `{attribute.Name}`");
+}

@@ -1,0 +1,198 @@
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Queries;
+
+/// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
+/// <remarks>A null node is a part of only stop words. It is left out of whatever contains it, unlike a <see cref="NothingNode"/>.</remarks>
+public sealed class QueryParser
+{
+    private readonly QueryReader _reader;
+    private readonly Precedence _ranks;
+    private readonly TextClauses _text;
+    private readonly VectorClauses _vectors;
+    private int _depth;
+
+    private QueryParser(QueryReader reader)
+    {
+        _reader = reader;
+        _ranks = reader.IsDialect1 ? Precedence.Dialect1 : Precedence.Dialect2;
+        _text = new TextClauses(reader);
+        _vectors = new VectorClauses(reader);
+    }
+
+    /// <summary>Parses <paramref name="text"/>, or throws a <see cref="SearchException"/>.</summary>
+    public static Query Parse(ReadOnlySpan<byte> text, IndexDefinition index, QueryOptions options) =>
+        new QueryParser(new QueryReader(text, index, options)).ReadQuery();
+
+    private Query ReadQuery()
+    {
+        QueryNode? filter = AcceptStar() ? new AllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(Precedence.Lowest, null);
+        Query query = !_reader.IsDialect1 && _reader.IsAtArrow('[')
+            ? _vectors.ReadNearest(filter ?? new AllNode())
+            : new Query(filter ?? new NothingNode(), null);
+        if (_reader.Next.Kind == TokenKind.Arrow)
+        {
+            // The arrow is legal; what follows it is not.
+            _reader.Take();
+            throw _reader.SyntaxError();
+        }
+
+        _reader.Take(TokenKind.End);
+        return query;
+    }
+
+    // A star stands only for the whole filter, in any number of parentheses.
+    private bool AcceptStar()
+    {
+        QueryLexer ahead = _reader.Ahead;
+        QueryToken token = _reader.Next;
+        int open = 0;
+        for (; token.Sign == '(' && open < QueryLimits.DepthMax; open++)
+        {
+            token = ahead.Next();
+        }
+
+        if (token.Sign != '*')
+        {
+            return false;
+        }
+
+        for (int i = 0; i <= open; i++)
+        {
+            _reader.Take();
+        }
+
+        for (int i = 0; i < open; i++)
+        {
+            _reader.Expect(')');
+        }
+
+        return true;
+    }
+
+    // The fields are those named by "@field:" around the expression; null if there is no such name.
+    private QueryNode? ReadExpression(int rank, UInt128? fields)
+    {
+        QueryNode? left = ReadOperand(fields);
+        while (_reader.IsAtArrow('{'))
+        {
+            left = QueryAttributes.Apply(_reader, left, _vectors);
+        }
+
+        while (true)
+        {
+            if (_reader.Next.Sign == '|' && _ranks.Or > rank)
+            {
+                left = ReadUnion(left, fields);
+            }
+            else if (_ranks.Of(_reader.Next) > rank)
+            {
+                left = ReadIntersection(left, rank, fields);
+            }
+            else
+            {
+                return left;
+            }
+        }
+    }
+
+    private QueryNode? ReadUnion(QueryNode? first, UInt128? fields)
+    {
+        List<QueryNode> children = first is OrNode { Weight: 1 } union ? [.. union.Children] : first is null ? [] : [first];
+        while (_reader.Accept('|'))
+        {
+            if (ReadExpression(_ranks.Or, fields) is { } child)
+            {
+                children.Add(child);
+            }
+        }
+
+        return children.Count > 1 ? new OrNode(children) : children.FirstOrDefault();
+    }
+
+    private QueryNode? ReadIntersection(QueryNode? first, int rank, UInt128? fields)
+    {
+        List<QueryNode> children = first is AndNode inner && _text.IsPlain(inner) ? [.. inner.Children] : first is null ? [] : [first];
+        while (_ranks.Of(_reader.Next) > rank)
+        {
+            if (ReadExpression(_ranks.And, fields) is { } child)
+            {
+                children.Add(child);
+            }
+        }
+
+        return _text.Intersect(children);
+    }
+
+    private QueryNode? ReadOperand(UInt128? fields)
+    {
+        bool isMissing = !_reader.IsDialect1 && _reader.IsAt("ismissing") && _reader.Ahead.Next().Sign == '(';
+        if (isMissing || _reader.Next.Kind == TokenKind.Field)
+        {
+            // From dialect 2, only text can follow the name of a text field.
+            return fields is not null && !_reader.IsDialect1 ? throw _reader.SyntaxError()
+                : isMissing ? FieldClauses.ReadMissing(_reader)
+                : ReadFieldClause(fields);
+        }
+
+        if (_reader.Accept('-'))
+        {
+            return ReadNested(_ranks.Not, fields) is { } child ? new NotNode(child) : null;
+        }
+
+        if (_reader.Accept('~'))
+        {
+            return ReadNested(_ranks.Optional, fields) is { } child ? new OptionalNode(child) : null;
+        }
+
+        if (!_reader.Accept('('))
+        {
+            return _text.Read(fields);
+        }
+
+        QueryNode? group = ReadNested(Precedence.Lowest, fields);
+        _reader.Expect(')');
+        return group;
+    }
+
+    private QueryNode? ReadNested(int rank, UInt128? fields)
+    {
+        _reader.CountPart();
+        if (++_depth > QueryLimits.DepthMax)
+        {
+            throw _reader.SyntaxError($"Query is nested more than {QueryLimits.DepthMax} levels deep");
+        }
+
+        QueryNode? node = ReadExpression(rank, fields);
+        _depth--;
+        return node;
+    }
+
+    private QueryNode? ReadFieldClause(UInt128? outer)
+    {
+        QueryToken name = _reader.Take();
+        if (_reader.Next.Kind == TokenKind.Comparison)
+        {
+            return FieldClauses.ReadComparison(_reader, name);
+        }
+
+        UInt128? others = null;
+        while (_reader.Accept('|'))
+        {
+            others = (others ?? 0) | _text.MaskOf(_reader.Next.Kind is TokenKind.Word or TokenKind.Number ? _reader.Take() : throw _reader.SyntaxError());
+        }
+
+        _reader.Expect(':');
+        if (others is null && _reader.Accept('{'))
+        {
+            return FieldClauses.ReadTags(_reader, name);
+        }
+
+        if (others is null && _reader.Accept('['))
+        {
+            return !_reader.IsDialect1 && _reader.Next.Kind == TokenKind.Word ? _vectors.ReadRange(name) : FieldClauses.ReadRange(_reader, name);
+        }
+
+        return ReadNested(_ranks.Field, (_text.MaskOf(name) | (others ?? 0)) & (outer ?? UInt128.MaxValue));
+    }
+}

@@ -1,0 +1,47 @@
+namespace AkkaKv.Search.Queries;
+
+/// <summary>The kinds of <see cref="QueryToken"/>.</summary>
+internal enum TokenKind
+{
+    End,
+    Word,
+    Number,
+
+    /// <summary><c>$name</c>.</summary>
+    Parameter,
+
+    /// <summary><c>@name</c>.</summary>
+    Field,
+
+    /// <summary>From dialect 2: text between a pair of double or single quotes.</summary>
+    Quoted,
+
+    /// <summary>A prefix, a suffix, an infix or a wildcard.</summary>
+    Pattern,
+
+    /// <summary>From dialect 2: <c>==</c>, <c>!=</c>, <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c> or <c>&gt;=</c> after a field.</summary>
+    Comparison,
+    Arrow,
+
+    /// <summary>One character that has a meaning of its own.</summary>
+    Sign,
+}
+
+/// <summary>A piece of a query.</summary>
+/// <param name="Kind">What it is.</param>
+/// <param name="Offset">Where it starts in the query.</param>
+/// <param name="Text">Its text with escapes, but without quotes, stars and the sign of a field or a parameter.</param>
+internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)
+{
+    /// <summary>The kind of a pattern.</summary>
+    public PatternKind Pattern { get; init; }
+
+    /// <summary>Whether the text is the name of a parameter, which is so in <c>$name</c> and in patterns such as <c>$name*</c>.</summary>
+    public bool NamesParameter { get; init; }
+
+    /// <summary>Whether it stands for one literal value.</summary>
+    public bool IsValue => Kind is TokenKind.Word or TokenKind.Number or TokenKind.Parameter or TokenKind.Quoted;
+
+    /// <summary>The character of a sign; zero for other kinds.</summary>
+    public char Sign => Kind == TokenKind.Sign ? (char)Text.Span[0] : '\0';
+}

@@ -1,0 +1,180 @@
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Queries;
+
+/// <summary>Reads the parts of a query that search text fields: words, phrases and patterns.</summary>
+internal sealed class TextClauses
+{
+    private readonly QueryReader _reader;
+    private readonly StopWords? _stopWords;
+    private readonly List<TextField> _fields;
+    private readonly UInt128 _searched;
+    private readonly UInt128 _withEmpty;
+
+    public TextClauses(QueryReader reader)
+    {
+        _reader = reader;
+        _stopWords = reader.Options.KeepsStopWords ? null : StopWords.Of(reader.Index);
+        _fields = [.. reader.Index.Fields.OfType<TextField>()];
+        for (int i = 0; i < _fields.Count; i++)
+        {
+            bool isSearched = !_fields[i].IsNotIndexed && (reader.Options.InFields?.Contains(_fields[i].Name) ?? true);
+            _searched |= isSearched ? UInt128.One << i : 0;
+            _withEmpty |= _fields[i].IndexesEmpty ? UInt128.One << i : 0;
+        }
+    }
+
+    // Without positions, Redis takes any distance and order.
+    private bool HasPositions => !_reader.Index.NoOffsets;
+
+    private int? Slop => HasPositions ? _reader.Options.Slop : null;
+
+    private bool IsInOrder => HasPositions && _reader.Options.IsInOrder;
+
+    /// <summary>The bit of the text field that a token names; none if dialect 1 does not know it.</summary>
+    public UInt128 MaskOf(in QueryToken name) =>
+        _reader.FieldOf<TextField>(name, "TEXT") is { } named ? UInt128.One << _fields.FindIndex(field => field.Number == named.Number) : 0;
+
+    /// <summary>The intersection of any number of nodes, with the query's SLOP and INORDER.</summary>
+    public QueryNode? Intersect(List<QueryNode> children) => children.Count > 1 ? new AndNode(children, Slop, IsInOrder) : children.FirstOrDefault();
+
+    /// <summary>Whether a node is as <see cref="Intersect"/> makes it, so that it can take more children.</summary>
+    public bool IsPlain(AndNode node) => node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
+
+    /// <summary>Reads one clause; null for a stop word.</summary>
+    /// <param name="fields">The fields that the query names for it, or null.</param>
+    public QueryNode? Read(UInt128? fields)
+    {
+        QueryToken token = _reader.Next;
+        if (token.Kind == TokenKind.Pattern)
+        {
+            _reader.Take();
+            return Patterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == PatternKind.Wildcard)) is { } pattern
+                ? Node(fields, pattern)
+                : new NothingNode();
+        }
+
+        if (token.Sign == '%')
+        {
+            return ReadFuzzy(fields);
+        }
+
+        if (_reader.IsDialect1)
+        {
+            return _reader.Accept('"') ? ReadPhraseOfTokens(fields) : ReadWords(fields);
+        }
+
+        _reader.TakeValue();
+        return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, token.Text.Span) : Word(fields, token);
+    }
+
+    // In dialect 1, words in a row are one operand: "a b | c d" is a union of two pairs. A stop word ends the row.
+    private QueryNode? ReadWords(UInt128? fields)
+    {
+        List<QueryNode> words = [];
+        while (Word(fields, _reader.TakeValue()) is { } word)
+        {
+            words.Add(word);
+            if (!_reader.IsAtValue || IsStopWord(Normalize(_reader.Next.Text.Span)))
+            {
+                break;
+            }
+        }
+
+        return Intersect(words);
+    }
+
+    private QueryNode ReadPhraseOfTokens(UInt128? fields)
+    {
+        List<QueryNode> words = [];
+        do
+        {
+            AddToPhrase(words, fields, WordOf(_reader.TakeValue()));
+        }
+        while (!_reader.Accept('"'));
+
+        return Phrase(words);
+    }
+
+    private QueryNode Phrase(UInt128? fields, ReadOnlySpan<byte> text)
+    {
+        List<QueryNode> words = [];
+        foreach (ReadOnlySpan<byte> word in new Tokenizer(text, stackalloc byte[Tokenizer.WordLengthMax]))
+        {
+            _reader.CountPart();
+            AddToPhrase(words, fields, word.ToArray());
+        }
+
+        _reader.CountPart();
+        return Phrase(words);
+    }
+
+    // Stop words have no position in a document, so a phrase is found without them.
+    private void AddToPhrase(List<QueryNode> words, UInt128? fields, byte[] word)
+    {
+        if (!IsStopWord(word))
+        {
+            words.Add(Node(fields, new TermPattern(PatternKind.Exact, word)));
+        }
+    }
+
+    private QueryNode Phrase(List<QueryNode> words) =>
+        words.Count > 1 ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) : words.FirstOrDefault() ?? new NothingNode();
+
+    private QueryNode ReadFuzzy(UInt128? fields)
+    {
+        int edits = 0;
+        while (edits < QueryLimits.EditsMax && _reader.Accept('%'))
+        {
+            edits++;
+        }
+
+        byte[] word = WordOf(_reader.TakeValue());
+        for (int i = 0; i < edits; i++)
+        {
+            _reader.Expect('%');
+        }
+
+        return Node(fields, new TermPattern(PatternKind.Fuzzy, word, edits));
+    }
+
+    private QueryNode? Word(UInt128? fields, in QueryToken token)
+    {
+        byte[] word = WordOf(token);
+        var pattern = new TermPattern(PatternKind.Exact, word);
+        if (word.Length == 0)
+        {
+            return fields is null || (fields & _withEmpty) != 0 ? Node((fields ?? _searched) & _withEmpty, pattern) : throw Patterns.EmptyIsNotIndexed();
+        }
+
+        if (!token.NamesParameter && IsStopWord(word))
+        {
+            return null;
+        }
+
+        if (_reader.Options.IsVerbatim)
+        {
+            return Node(fields, pattern);
+        }
+
+        Span<byte> stem = stackalloc byte[word.Length];
+        return Node(fields, pattern, stem[..EnglishStemmer.Stem(word, stem)].ToArray());
+    }
+
+    private QueryNode Node(UInt128? fields, TermPattern pattern, byte[]? stem = null)
+    {
+        UInt128 mask = (fields ?? _searched) & _searched;
+        return mask == 0 ? new NothingNode() : new WordNode(mask, pattern, stem);
+    }
+
+    private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;
+
+    private byte[] WordOf(in QueryToken token, bool keepsEscapes = false) => Normalize(_reader.ValueOf(token), keepsEscapes);
+
+    private static byte[] Normalize(ReadOnlySpan<byte> text, bool keepsEscapes = false)
+    {
+        Span<byte> word = stackalloc byte[Math.Min(CaseFolding.LengthMax(text.Length), Tokenizer.WordLengthMax)];
+        return word[..CaseFolding.ToLower(keepsEscapes ? text : QueryLexer.Unescape(text), word)].ToArray();
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Schema;
+
+/// <summary>Reads the options of a request from left to right. A value that is missing or wrong is refused in Redis's words.</summary>
+internal sealed class ArgumentCursor(Arguments arguments, int position)
+{
+    /// <summary>The index of the next argument.</summary>
+    public int Position { get; private set; } = position;
+
+    /// <summary>How many arguments are left.</summary>
+    public int Remaining => arguments.Count - Position;
+
+    /// <summary>The next argument, shortened for an error.</summary>
+    public string Shown => SearchErrors.Show(arguments[Position]);
+
+    /// <summary>The error for a bad value of <paramref name="option"/>.</summary>
+    public static SearchException Bad(string option, string reason) => new($"Bad arguments for {option}: {reason}");
+
+    /// <summary>Whether the next argument, or the one so far <paramref name="ahead"/> of it, is <paramref name="word"/> in any case.</summary>
+    public bool Is(string word, int ahead = 0) => ahead < Remaining && Ascii.EqualsIgnoreCase(arguments[Position + ahead], word);
+
+    /// <summary>Passes over the next argument if it is <paramref name="word"/>.</summary>
+    public bool Accept(string word)
+    {
+        bool matches = Is(word);
+        Position += matches ? 1 : 0;
+        return matches;
+    }
+
+    /// <summary>Passes over the next argument if it is one of <paramref name="words"/>, and returns that word.</summary>
+    public string? AcceptAny(params ReadOnlySpan<string> words)
+    {
+        foreach (string word in words)
+        {
+            if (Accept(word))
+            {
+                return word;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The next argument.</summary>
+    public ReadOnlySpan<byte> Read(string option) =>
+        Remaining > 0 ? arguments[Position++] : throw Bad(option, "Expected an argument, but none provided");
+
+    /// <summary>A name, path or expression, with one character for each byte.</summary>
+    public string ReadText(string option)
+    {
+        ReadOnlySpan<byte> text = Read(option);
+        return text.Length <= SchemaLimits.TextLengthMax
+            ? Encoding.Latin1.GetString(text)
+            : throw Bad(option, $"Value is limited to {SchemaLimits.TextLengthMax} bytes");
+    }
+
+    /// <summary>A whole number between two bounds, which are included.</summary>
+    public long ReadInteger(string option, long min, long max)
+    {
+        double value = ReadNumber(option, min, double.MaxValue);
+        return !double.IsInteger(value) ? throw Bad(option, "Could not convert argument to expected type")
+            : value > max ? throw Bad(option, $"Value is outside acceptable bounds (at most {max})")
+            : (long)value;
+    }
+
+    /// <summary>A number between two bounds, which are included.</summary>
+    public double ReadNumber(string option, double min, double max) =>
+        !NumberText.TryParse(Read(option), out double value) ? throw Bad(option, "Could not convert argument to expected type")
+        : value < min || value > max ? throw Bad(option, "Value is outside acceptable bounds")
+        : value;
+
+    /// <summary>The length of a list whose items all follow.</summary>
+    public int ReadCount(string option, int max)
+    {
+        int count = (int)ReadInteger(option, 0, max);
+        return count <= Remaining ? count : throw Bad(option, "Expected an argument, but none provided");
+    }
+
+    /// <summary>A count and so many texts.</summary>
+    public string[] ReadTexts(string option, int max) => [.. Enumerable.Range(0, ReadCount(option, max)).Select(_ => ReadText(option))];
+
+    /// <summary>The value of LANGUAGE, which must be English.</summary>
+    public void ReadLanguage()
+    {
+        if (!Accept("english"))
+        {
+            throw new SearchException($"LANGUAGE {SearchErrors.Show(Read("LANGUAGE"))} is not supported: only english is");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Text;
+using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Schema;
+
+/// <summary>Reads FT.CREATE and FT.ALTER. Whatever is wrong or not served is a <see cref="SearchException"/>.</summary>
+public static class DefinitionParser
+{
+    /// <summary>Reads a whole FT.CREATE or FT._CREATEIFNX.</summary>
+    public static IndexDefinition Parse(in Arguments ftCreate)
+    {
+        var cursor = new ArgumentCursor(ftCreate, 1);
+        var index = new IndexDefinition { Name = cursor.ReadText("the index name"), Fields = [] };
+        while (!cursor.Accept("SCHEMA"))
+        {
+            index = cursor.Remaining > 0 ? ReadOption(cursor, index) : throw new SearchException("No schema found");
+        }
+
+        if (index is { On: DocumentType.Json, ScoreField: { } scoreField })
+        {
+            ParsePath(scoreField, "SCORE_FIELD", index);
+        }
+
+        return cursor.Remaining > 0 ? AddFields(cursor, index) : throw new SearchException("Fields arguments are missing");
+    }
+
+    /// <summary>The definition that a whole FT.ALTER makes of <paramref name="index"/>. The old fields keep their numbers.</summary>
+    public static IndexDefinition Alter(IndexDefinition index, in Arguments ftAlter)
+    {
+        var cursor = new ArgumentCursor(ftAlter, 2);
+        if (cursor.Is("SKIPINITIALSCAN"))
+        {
+            throw SearchErrors.NotSupported("SKIPINITIALSCAN in FT.ALTER");
+        }
+
+        string? problem = !cursor.Accept("SCHEMA") ? "ALTER must be followed by SCHEMA"
+            : !cursor.Accept("ADD") ? "Unknown action passed to ALTER SCHEMA"
+            : cursor.Remaining == 0 ? "No fields provided"
+
+            // The definition is saved as one FT.CREATE, where this name would be read as an option of the field before it.
+            : FieldParser.IsAtFlag(cursor) ? $"Cannot add the field `{cursor.Shown}`, whose name is an option"
+            : null;
+        return problem is null ? AddFields(cursor, index) : throw new SearchException(problem);
+    }
+
+    private static IndexDefinition ReadOption(ArgumentCursor cursor, IndexDefinition index)
+    {
+        if (cursor.Accept("LANGUAGE"))
+        {
+            cursor.ReadLanguage();
+            return index;
+        }
+
+        string? option = cursor.AcceptAny(
+            "ON", "PREFIX", "FILTER", "SCORE", "SCORE_FIELD", "STOPWORDS", "NOOFFSETS", "NOFREQS", "NOHL", "NOFIELDS", "MAXTEXTFIELDS",
+            "SKIPINITIALSCAN", "INDEXALL", "TEMPORARY", "PAYLOAD_FIELD", "LANGUAGE_FIELD", "ASYNC");
+        return option switch
+        {
+            "ON" => index with { On = ReadDocumentType(cursor) },
+            "PREFIX" => index with { Prefixes = cursor.ReadTexts(option, SchemaLimits.PrefixesMax) is [_, ..] prefixes ? prefixes : [""] },
+            "FILTER" => index with { Filter = cursor.ReadText(option) },
+            "SCORE" => index with { DefaultScore = cursor.ReadNumber(option, 0, 1) },
+            "SCORE_FIELD" => index with { ScoreField = cursor.ReadText(option) },
+            "STOPWORDS" => index with { StopWords = [.. cursor.ReadTexts(option, SchemaLimits.StopWordsMax).Select(ToWord).Distinct()] },
+            "NOOFFSETS" => index with { NoOffsets = true },
+            "NOFREQS" => index with { NoFrequencies = true },
+            "NOHL" => index with { NoHighlights = true },
+            "NOFIELDS" => index with { NoFields = true },
+            "MAXTEXTFIELDS" => index with { HasMaxTextFields = true },
+            "SKIPINITIALSCAN" => index with { SkipsInitialScan = true },
+            "INDEXALL" when cursor.Accept("DISABLE") => index,
+            null => throw new SearchException($"Unknown argument `{cursor.Shown}`"),
+            _ => throw SearchErrors.NotSupported(option),
+        };
+    }
+
+    private static DocumentType ReadDocumentType(ArgumentCursor cursor) =>
+        cursor.Accept("HASH") ? DocumentType.Hash
+        : cursor.Accept("JSON") ? DocumentType.Json
+        : throw new SearchException($"Invalid index type `{SearchErrors.Show(cursor.Read("ON"))}`");
+
+    private static string ToWord(string text)
+    {
+        Span<byte> word = stackalloc byte[Tokenizer.WordLengthMax];
+        return Encoding.Latin1.GetString(word[..CaseFolding.ToLower(Encoding.Latin1.GetBytes(text), word)]);
+    }
+
+    private static IndexDefinition AddFields(ArgumentCursor cursor, IndexDefinition index)
+    {
+        List<FieldDefinition> fields = [.. index.Fields];
+        HashSet<string> names = [.. fields.Select(field => field.Name)];
+        while (cursor.Remaining > 0)
+        {
+            if (fields.Count == SchemaLimits.FieldsMax)
+            {
+                throw new SearchException($"Schema is limited to {SchemaLimits.FieldsMax} fields");
+            }
+
+            FieldDefinition field = FieldParser.Read(cursor, fields.Count, index.On);
+            if (!names.Add(field.Name))
+            {
+                throw new SearchException($"Duplicate field in schema - {field.Name}");
+            }
+
+            if (index.On == DocumentType.Json && !ParsePath(field.Identifier, field.Name, index).IsDefinite && field is VectorField)
+            {
+                throw SearchErrors.NotSupported($"A path to several vectors (`{field.Identifier}`)");
+            }
+
+            fields.Add(field);
+        }
+
+        return fields.Count(field => field is TextField) <= SchemaLimits.TextFieldsMax
+            ? index with { Fields = fields }
+            : throw new SearchException($"Schema is limited to {SchemaLimits.TextFieldsMax} TEXT fields");
+    }
+
+    private static JsonPath ParsePath(string text, string attribute, IndexDefinition index)
+    {
+        var path = new JsonPath();
+        return path.TryParse(Encoding.Latin1.GetBytes(text))
+            ? path
+            : throw new SearchException($"Invalid JSONPath '{text}' in attribute '{attribute}' in index '{index.Name}'");
+    }
+}

@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Text;
+
+namespace AkkaKv.Search.Schema;
+
+/// <summary>Writes a definition as the request that creates it.</summary>
+public static class DefinitionWriter
+{
+    /// <summary>A whole FT.CREATE that parses to the same definition. Equal definitions give equal requests.</summary>
+    public static byte[][] ToArguments(IndexDefinition index)
+    {
+        List<string> words = ["FT.CREATE", index.Name, "ON", SchemaNames.Of(index.On), "PREFIX", Text(index.Prefixes.Count), .. index.Prefixes];
+        if (index.Filter is { } filter)
+        {
+            words.AddRange("FILTER", filter);
+        }
+
+        if (index.DefaultScore != 1)
+        {
+            words.AddRange("SCORE", Text(index.DefaultScore));
+        }
+
+        if (index.ScoreField is { } scoreField)
+        {
+            words.AddRange("SCORE_FIELD", scoreField);
+        }
+
+        if (index.StopWords is { } stopWords)
+        {
+            words.AddRange(["STOPWORDS", Text(stopWords.Count), .. stopWords]);
+        }
+
+        if (index.SkipsInitialScan)
+        {
+            words.Add("SKIPINITIALSCAN");
+        }
+
+        words.AddRange([.. SchemaNames.FlagsOf(index), "SCHEMA"]);
+        foreach (FieldDefinition field in index.Fields)
+        {
+            words.AddRange([field.Identifier, "AS", field.Name, SchemaNames.TypeOf(field), .. ValuesOf(field)]);
+
+            // Redis takes these three only after the options of the type.
+            words.AddRange(SchemaNames.FlagsOf(field).OrderBy(flag => flag is "SORTABLE" or "UNF" or "NOINDEX"));
+        }
+
+        return [.. words.Select(Encoding.Latin1.GetBytes)];
+    }
+
+    private static string[] ValuesOf(FieldDefinition field) => field switch
+    {
+        TextField { Weight: not 1 } text => ["WEIGHT", Text(text.Weight)],
+        TagField { Separator: { } separator } => ["SEPARATOR", ((char)separator).ToString()],
+        VectorField vector => ValuesOfVector(vector),
+        _ => [],
+    };
+
+    private static string[] ValuesOfVector(VectorField field)
+    {
+        List<string> values =
+            ["TYPE", SchemaNames.VectorTypes[(int)field.Type], "DIM", Text(field.Dimensions), "DISTANCE_METRIC", SchemaNames.Metrics[(int)field.Metric]];
+        if (field.Algorithm == VectorAlgorithm.Hnsw)
+        {
+            values.AddRange("M", Text(field.M), "EF_CONSTRUCTION", Text(field.EfConstruction));
+            values.AddRange("EF_RUNTIME", Text(field.EfRuntime), "EPSILON", Text(field.Epsilon));
+        }
+
+        return [SchemaNames.Of(field.Algorithm), Text(values.Count), .. values];
+    }
+
+    private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);
+}

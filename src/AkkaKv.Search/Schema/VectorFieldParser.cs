@@ -1,0 +1,79 @@
+namespace AkkaKv.Search.Schema;
+
+/// <summary>Reads what follows VECTOR in a schema: the algorithm, a count, and so many names and values.</summary>
+internal static class VectorFieldParser
+{
+    private static readonly string[] Mandatory = ["TYPE", "DIM", "DISTANCE_METRIC"];
+    private static readonly string[] OfFlat = [.. Mandatory, "INITIAL_CAP", "BLOCK_SIZE"];
+    private static readonly string[] OfHnsw = [.. OfFlat, "M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON"];
+
+    /// <summary>Reads the field.</summary>
+    public static VectorField Read(ArgumentCursor cursor, int number, string identifier, string name)
+    {
+        string algorithm = cursor.AcceptAny("FLAT", "HNSW") ?? throw Unknown(cursor, "vector similarity algorithm", "SVS-VAMANA");
+        int count = (int)cursor.ReadInteger("vector similarity number of parameters", 0, int.MaxValue);
+        if (count % 2 != 0)
+        {
+            throw new SearchException($"Bad number of arguments for vector similarity index: got {count} but expected even number");
+        }
+
+        var field = new VectorField
+        {
+            Number = number,
+            Identifier = identifier,
+            Name = name,
+            Algorithm = algorithm == "FLAT" ? VectorAlgorithm.Flat : VectorAlgorithm.Hnsw,
+            Type = default,
+            Dimensions = 0,
+            Metric = default,
+        };
+        List<string> missing = [.. Mandatory];
+        for (int read = 0; read < count; read += 2)
+        {
+            if (cursor.Remaining == 0)
+            {
+                throw new SearchException($"Expected {count} parameters but got {read}");
+            }
+
+            string option = cursor.AcceptAny(field.Algorithm == VectorAlgorithm.Flat ? OfFlat : OfHnsw)
+                ?? throw ArgumentCursor.Bad($"algorithm {algorithm}", cursor.Shown);
+            field = ReadValue(cursor, field, option, $"vector similarity {algorithm} index `{option}`");
+            missing.Remove(option);
+        }
+
+        return missing.Count == 0
+            ? field
+            : throw new SearchException($"Missing mandatory parameter: cannot create {algorithm} index without specifying {missing[0]} argument");
+    }
+
+    private static VectorField ReadValue(ArgumentCursor cursor, VectorField field, string option, string subject)
+    {
+        if (option is "INITIAL_CAP" or "BLOCK_SIZE")
+        {
+            // Memory is taken as vectors arrive, whatever these say.
+            cursor.ReadInteger(subject, 0, long.MaxValue);
+            return field;
+        }
+
+        return option switch
+        {
+            "TYPE" => field with
+            {
+                Type = (VectorType?)AcceptName(cursor, SchemaNames.VectorTypes) ?? throw Unknown(cursor, subject, "BFLOAT16", "INT8", "UINT8"),
+            },
+            "DISTANCE_METRIC" => field with { Metric = (VectorMetric?)AcceptName(cursor, SchemaNames.Metrics) ?? throw Unknown(cursor, subject) },
+            "DIM" => field with { Dimensions = (int)cursor.ReadInteger(subject, 1, SchemaLimits.DimensionsMax) },
+            "M" => field with { M = (int)cursor.ReadInteger(subject, 2, SchemaLimits.MMax) },
+            "EF_CONSTRUCTION" => field with { EfConstruction = (int)cursor.ReadInteger(subject, 1, SchemaLimits.EfConstructionMax) },
+            "EF_RUNTIME" => field with { EfRuntime = (int)cursor.ReadInteger(subject, 1, SchemaLimits.EfRuntimeMax) },
+            _ => field with { Epsilon = cursor.ReadNumber(subject, 0, double.MaxValue) },
+        };
+    }
+
+    private static int? AcceptName(ArgumentCursor cursor, string[] names) => cursor.AcceptAny(names) is { } name ? Array.IndexOf(names, name) : null;
+
+    private static SearchException Unknown(ArgumentCursor cursor, string subject, params ReadOnlySpan<string> onlyInRedis) =>
+        cursor.AcceptAny(onlyInRedis) is { } name
+            ? SearchErrors.NotSupported(name)
+            : ArgumentCursor.Bad(subject, $"Unknown argument `{SearchErrors.Show(cursor.Read(subject))}`");
+}
