@@ -33,6 +33,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private static JsonWriter? _threadWriter;
 
     private JsonPathEvaluator? _paths;
+    private bool _hasBegunPaths;
     private Entry _entry;
     private long _bytesLeft;
 
@@ -44,7 +45,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     {
         meter?.Add(LookupUnits);
         _entry = database.Find(key);
-        _bytesLeft = DocumentBytesMax;
+        (_bytesLeft, _hasBegunPaths) = (DocumentBytesMax, false);
         return _entry.Exists && !_entry.IsExpired(nowMs)
             && _entry.Type == (definition.On == DocumentType.Json ? DataType.Json : DataType.Hash);
     }
@@ -115,18 +116,20 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         }
 
         _paths ??= new JsonPathEvaluator();
-        _paths.Begin(database.ReadJson(_entry));
+        if (!_hasBegunPaths)
+        {
+            // All paths in one document share one budget, as those of one JSON.GET do.
+            _paths.Begin(database.ReadJson(_entry));
+            _hasBegunPaths = true;
+        }
+
+        long stepsBefore = _paths.StepsSpent;
         if (!_paths.TrySelect(path, withLocations: false))
         {
             throw new SearchException("A JSON path takes too many steps or has too many matches in a document of the result");
         }
 
-        if (!path.IsDefinite)
-        {
-            // Such a path may have visited all of the document. A small one does not know its size.
-            meter?.AddBytes(4 * Math.Max(database.KnownJsonTextSize(_entry), 1024));
-        }
-
+        meter?.Add(_paths.StepsSpent - stepsBefore);
         JsonMatches matches = _paths.Matches;
         if (matches.Count == 0)
         {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Search.Documents;
 
@@ -43,21 +43,10 @@ internal static class NumberText
         return text[..Format(value, text)].ToArray();
     }
 
-    /// <summary>Reads all of <paramref name="text"/> as a decimal number or an infinity. Blanks, NaN and numbers beyond a double are refused.</summary>
+    /// <summary>Reads all of <paramref name="text"/> as a number or an infinity. Blanks, NaN and numbers beyond a double are refused.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double value)
     {
-        ReadOnlySpan<byte> unsigned = text is [(byte)'+' or (byte)'-', ..] ? text[1..] : text;
-        if (Ascii.EqualsIgnoreCase(unsigned, "inf"u8) || Ascii.EqualsIgnoreCase(unsigned, "infinity"u8))
-        {
-            value = text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
-            return true;
-        }
-
-        const NumberStyles Styles = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
         value = 0;
-
-        // .NET passes over zero bytes at the end.
-        return text is [.., not 0] && text.Length <= InputLengthMax
-            && double.TryParse(text, Styles, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
+        return text.Length <= InputLengthMax && DoubleReader.TryParse(text, out value);
     }
 }

@@ -29,6 +29,9 @@ public sealed class JsonPathEvaluator
     /// <summary>Why the last path was given up.</summary>
     public JsonPathFailure Failure => _budget.Failure;
 
+    /// <inheritdoc cref="PathBudget.StepsSpent"/>
+    internal long StepsSpent => _budget.StepsSpent;
+
     /// <summary>Turns to the first document of a command. All paths that follow share one budget of steps.</summary>
     /// <param name="document">Its root.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>

@@ -30,6 +30,9 @@ internal sealed class PathBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
+    /// <summary>The steps of a limited evaluation so far, counted up to <see cref="JsonPathLimits.StepsBase"/>.</summary>
+    public long StepsSpent => _isMeasured ? JsonPathLimits.StepsBase : JsonPathLimits.StepsBase - _stepsLeft;
+
     public void Begin(JsonValue document, bool isLimited)
     {
         (_document, IsLimited, _isMeasured, _textSize, Failure) = (document, isLimited, false, 0, JsonPathFailure.None);
