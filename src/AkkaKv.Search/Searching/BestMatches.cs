@@ -1,0 +1,47 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Matching;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>A match whose fields are not loaded yet, with the version that its document had then.</summary>
+internal readonly record struct Candidate(ResultRow Row, Match Match, uint Version);
+
+/// <summary>Keeps the first <paramref name="capacity"/> matches of an order, in a heap that has the last of them on top.</summary>
+internal sealed class BestMatches(int capacity, ResultOrder order)
+{
+    private readonly PriorityQueue<(Match Match, uint Version), ResultRow> _heap =
+        new(Comparer<ResultRow>.Create((left, right) => order.Compare(right, left)));
+
+    private long _bytes;
+
+    /// <summary>Whether a match of this rank belongs to the best so far.</summary>
+    public bool Admits(in Rank rank) =>
+        _heap.Count < capacity || (_heap.TryPeek(out _, out ResultRow? last) && order.Compare(rank, last.Rank) < 0);
+
+    /// <summary>Adds a match that <see cref="Admits"/> has admitted.</summary>
+    public void Add(in Rank rank, Match match, uint version)
+    {
+        if (_heap.Count == capacity && _heap.TryDequeue(out _, out ResultRow? last))
+        {
+            _bytes -= last.Key.Length + last.Text.Length;
+        }
+
+        _bytes += (long)rank.Key.Length + rank.Text.Length;
+        SearchLimits.CheckResultBytes(_bytes);
+        _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
+    }
+
+    /// <summary>Moves all but the first <paramref name="skipped"/> to <paramref name="target"/>, from which they are then popped in their order.</summary>
+    public IEnumerable<Step> MoveTo(Stack<Candidate> target, int skipped, StepMeter meter)
+    {
+        while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))
+        {
+            target.Push(new Candidate(row, found.Match, found.Version));
+            if (meter.EndsStep())
+            {
+                yield return default;
+            }
+        }
+    }
+}

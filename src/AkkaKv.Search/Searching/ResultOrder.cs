@@ -1,0 +1,59 @@
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>
+/// The order of a result. With SORTBY it is by that value, and documents without one come last in both directions. Otherwise it is by falling score, and
+/// then by the distance of KNN. The key breaks the remaining ties.
+/// </summary>
+internal sealed class ResultOrder(SearchPlan plan, StepMeter meter)
+{
+    private readonly bool _isByValue = plan.SortBy is not null;
+    private readonly int _direction = plan.IsDescending ? -1 : 1;
+
+    public int Compare(ResultRow left, ResultRow right) => Compare(left.Rank, right.Rank);
+
+    public int Compare(in Rank left, in Rank right)
+    {
+        meter.Add(1);
+        int order = _isByValue ? CompareValues(left, right) : CompareRelevance(left, right);
+        return order != 0 ? order : CompareKeys(left.Key, right.Key);
+    }
+
+    /// <summary>The order in which KNN chooses its documents.</summary>
+    public int CompareNearness(ResultRow left, ResultRow right)
+    {
+        int order = left.Nearness.CompareTo(right.Nearness);
+        return order != 0 ? order : CompareKeys(left.Key.Span, right.Key.Span);
+    }
+
+    private static int CompareRelevance(in Rank left, in Rank right)
+    {
+        int order = right.Score.CompareTo(left.Score);
+        return order != 0 ? order : left.Nearness.CompareTo(right.Nearness);
+    }
+
+    private int CompareValues(in Rank left, in Rank right)
+    {
+        if (left.Kind != right.Kind)
+        {
+            return left.Kind == FieldValueKind.Missing ? 1
+                : right.Kind == FieldValueKind.Missing ? -1
+                : left.Kind == FieldValueKind.Number ? -_direction : _direction;
+        }
+
+        if (left.Kind == FieldValueKind.Number)
+        {
+            return _direction * left.Number.CompareTo(right.Number);
+        }
+
+        meter.AddBytes(Math.Min(left.Text.Length, right.Text.Length));
+        return _direction * Math.Sign(left.Text.SequenceCompareTo(right.Text));
+    }
+
+    private int CompareKeys(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
+    {
+        meter.AddBytes(Math.Min(left.Length, right.Length));
+        return KeyOrder.Compare(left, right);
+    }
+}

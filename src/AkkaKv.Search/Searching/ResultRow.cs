@@ -1,0 +1,62 @@
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>What a document is sorted by, seen in place, so that a match which does not reach the page costs no copy.</summary>
+internal readonly ref struct Rank
+{
+    public required ReadOnlySpan<byte> Key { get; init; }
+
+    public required double Score { get; init; }
+
+    /// <summary>The distance of KNN; 0 without that clause.</summary>
+    public required double Nearness { get; init; }
+
+    /// <summary>The kind of the value of SORTBY: missing, a number or a text.</summary>
+    public FieldValueKind Kind { get; init; }
+
+    public double Number { get; init; }
+
+    public ReadOnlySpan<byte> Text { get; init; }
+}
+
+/// <summary>One document of a result.</summary>
+internal sealed class ResultRow
+{
+    // What a row takes beside its key, sort value and fields, in a reply or a part.
+    private const int OverheadBytes = 48;
+
+    public required ReadOnlyMemory<byte> Key { get; init; }
+
+    public required double Score { get; init; }
+
+    /// <inheritdoc cref="Rank.Nearness"/>
+    public required double Nearness { get; init; }
+
+    /// <inheritdoc cref="Rank.Kind"/>
+    public required FieldValueKind Kind { get; init; }
+
+    public required double Number { get; init; }
+
+    public required ReadOnlyMemory<byte> Text { get; init; }
+
+    /// <summary>The reply to WITHSORTKEYS; empty for a null.</summary>
+    public ReadOnlyMemory<byte> SortKey { get; set; }
+
+    /// <summary>The fields, as <see cref="RowLoader"/> packs them.</summary>
+    public ReadOnlyMemory<byte> Content { get; set; }
+
+    public Rank Rank => new() { Key = Key.Span, Score = Score, Nearness = Nearness, Kind = Kind, Number = Number, Text = Text.Span };
+
+    public long Bytes => (long)OverheadBytes + Key.Length + Text.Length + SortKey.Length + Content.Length;
+
+    public static ResultRow CopyOf(in Rank rank) => new()
+    {
+        Key = rank.Key.ToArray(),
+        Score = rank.Score,
+        Nearness = rank.Nearness,
+        Kind = rank.Kind,
+        Number = rank.Number,
+        Text = rank.Text.ToArray(),
+    };
+}

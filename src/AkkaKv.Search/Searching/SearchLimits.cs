@@ -1,0 +1,34 @@
+namespace AkkaKv.Search.Searching;
+
+/// <summary>The limits of FT.SEARCH.</summary>
+internal static class SearchLimits
+{
+    /// <summary>The offset and the count of LIMIT, each. It is the default of Redis 8.</summary>
+    public const int ResultsMax = 1_000_000;
+
+    /// <summary>The bytes of the keys, sort values and fields in one reply, or in one shard's part of it.</summary>
+    public const int ResultBytesMax = 256 * 1024 * 1024;
+
+    /// <summary>The arguments of RETURN.</summary>
+    public const int ReturnedArgumentsMax = 4096;
+
+    /// <summary>Their bytes. All paths are compiled in one step.</summary>
+    public const int ReturnedBytesMax = 256 * 1024;
+
+    /// <summary>The keys after INKEYS.</summary>
+    public const int KeysMax = 100_000;
+
+    /// <summary>Their bytes.</summary>
+    public const int KeyBytesMax = 8 * 1024 * 1024;
+
+    /// <summary>FILTER and GEOFILTER clauses together.</summary>
+    public const int FiltersMax = 1024;
+
+    public static void CheckResultBytes(long bytes)
+    {
+        if (bytes > ResultBytesMax)
+        {
+            throw new SearchException($"The result has more than {ResultBytesMax} bytes: use a smaller LIMIT, or RETURN fewer fields");
+        }
+    }
+}

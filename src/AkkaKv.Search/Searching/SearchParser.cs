@@ -1,0 +1,206 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>Reads the arguments of one FT.SEARCH.</summary>
+internal sealed class SearchParser(IndexDefinition definition, int defaultDialect)
+{
+    private const int QueryPosition = 2;
+    private const int DefaultCount = 10;
+    private const int DialectOfAllMatches = 3;
+
+    private readonly QueryOptionsReader _options = new(defaultDialect);
+    private readonly SearchFilters _filters = new(definition);
+    private List<(string Source, string Name)>? _returned;
+    private string? _sortName;
+    private int _offset;
+    private int _count = DefaultCount;
+    private bool _isDescending;
+    private bool _withScores;
+    private bool _withSortKeys;
+    private bool _withContent = true;
+
+    public SearchPlan Parse(in Arguments arguments)
+    {
+        if (arguments.Count <= QueryPosition)
+        {
+            throw new SearchException("No query string provided");
+        }
+
+        for (int position = QueryPosition + 1; position < arguments.Count;)
+        {
+            if (!_options.TryRead(arguments, ref position))
+            {
+                var cursor = new ArgumentCursor(arguments, position);
+                ReadOption(cursor);
+                position = cursor.Position;
+            }
+        }
+
+        QueryOptions options = _options.Options;
+        Query query = _filters.AddTo(QueryParser.Parse(arguments[QueryPosition], definition, options), options.Dialect);
+        List<string> distances = [.. QueryMatcher.DistanceNamesOf(query)];
+        if (_sortName is not null && !distances.Contains(_sortName) && definition.FindField(_sortName) is null)
+        {
+            throw new SearchException($"Property `{_sortName}` not loaded nor in schema");
+        }
+
+        // The nearest of all documents have no relevance to be ordered by.
+        bool isByScore = _sortName is null && query is not { Filter: AllNode, Nearest: not null };
+        return new SearchPlan
+        {
+            Definition = definition,
+            Query = query,
+            Scorer = _count > 0 && (_withScores || isByScore) ? _options.Scorer : Scorer.None,
+            TimeoutMs = _options.TimeoutMs,
+            Offset = _offset,
+            Count = _count,
+            SortBy = _sortName is null ? null : ColumnOf(_sortName, _sortName, distances),
+            IsDescending = _isDescending,
+            WithScores = _withScores,
+            WithSortKeys = _withSortKeys,
+            WithContent = _withContent && _returned is not [],
+            Columns = ColumnsOf(distances),
+            ReturnsDocument = _returned is null,
+            PrintsAllMatches = options.Dialect == DialectOfAllMatches,
+        };
+    }
+
+    private static void ReadFormat(ArgumentCursor cursor)
+    {
+        if (!cursor.Accept("STRING"))
+        {
+            throw cursor.Remaining == 0 ? new SearchException("Need an argument for FORMAT") : SearchErrors.NotSupported($"FORMAT {cursor.Shown}");
+        }
+    }
+
+    private void ReadOption(ArgumentCursor cursor)
+    {
+        string word = SearchErrors.Show(cursor.Read("FT.SEARCH"));
+        string option = word.ToUpperInvariant();
+        switch (option)
+        {
+            case "NOCONTENT":
+                _withContent = false;
+                break;
+            case "WITHSCORES":
+                _withScores = true;
+                break;
+            case "WITHSORTKEYS":
+                _withSortKeys = true;
+                break;
+            case "WITHCOUNT" or "WITHOUTCOUNT":
+                // WITHOUTCOUNT allows an inexact total. The total is always exact, which serves both.
+                break;
+            case "LIMIT":
+                ReadLimit(cursor);
+                break;
+            case "SORTBY":
+                ReadSortBy(cursor);
+                break;
+            case "RETURN":
+                ReadReturn(cursor);
+                break;
+            case "FILTER":
+                _filters.ReadRange(cursor);
+                break;
+            case "GEOFILTER":
+                _filters.ReadCircle(cursor);
+                break;
+            case "INKEYS":
+                _filters.ReadKeys(cursor);
+                break;
+            case "FORMAT":
+                ReadFormat(cursor);
+                break;
+            case "ADDSCORES" or "WITHCURSOR":
+                throw new SearchException($"{option} is not supported on FT.SEARCH");
+            case "SUMMARIZE" or "HIGHLIGHT" or "WITHPAYLOADS" or "PAYLOAD" or "EXPLAINSCORE" or "EXPANDER" or "BM25STD_TANH_FACTOR":
+                throw SearchErrors.NotSupported(option);
+            default:
+                throw new SearchException($"Unknown argument `{word}` at position {cursor.Position - 1 - QueryPosition} for <main>");
+        }
+    }
+
+    private void ReadLimit(ArgumentCursor cursor)
+    {
+        if (cursor.Remaining < 2)
+        {
+            throw new SearchException("LIMIT requires two arguments");
+        }
+
+        if (!DecimalNumber.TryParse(cursor.Read("LIMIT"), out long offset) || !DecimalNumber.TryParse(cursor.Read("LIMIT"), out long count)
+            || offset < 0 || count < 0)
+        {
+            throw new SearchException("LIMIT needs two numeric arguments");
+        }
+
+        string? problem = count == 0 && offset > 0 ? "The `offset` of the LIMIT must be 0 when `num` is 0"
+            : count > SearchLimits.ResultsMax ? $"LIMIT exceeds maximum of {SearchLimits.ResultsMax}"
+            : offset > SearchLimits.ResultsMax ? $"OFFSET exceeds maximum of {SearchLimits.ResultsMax}"
+            : null;
+        (_offset, _count) = problem is null ? ((int)offset, (int)count) : throw new SearchException(problem);
+    }
+
+    private void ReadSortBy(ArgumentCursor cursor)
+    {
+        if (_sortName is not null || cursor.Remaining == 0)
+        {
+            throw new SearchException(_sortName is null ? "Bad SORTBY arguments" : "Multiple SORTBY steps are not allowed");
+        }
+
+        _sortName = cursor.ReadText("SORTBY");
+        _isDescending = cursor.AcceptAny("ASC", "DESC") == "DESC";
+        if (cursor.Is("MAX"))
+        {
+            throw new SearchException("SORTBY MAX is not supported by FT.SEARCH");
+        }
+    }
+
+    private void ReadReturn(ArgumentCursor cursor)
+    {
+        int count = cursor.ReadCount("RETURN", SearchLimits.ReturnedArgumentsMax);
+        int end = cursor.Position + count;
+        long bytes = 0;
+        _returned = [];
+        while (cursor.Position < end)
+        {
+            string source = cursor.ReadText("RETURN");
+            bool hasAlias = cursor.Position < end && cursor.Accept("AS");
+            if (hasAlias && (cursor.Position == end || cursor.Is("AS")))
+            {
+                throw new SearchException(cursor.Position == end ? "RETURN path AS name - must be accompanied with NAME" : "Alias for RETURN cannot be `AS`");
+            }
+
+            string name = hasAlias ? cursor.ReadText("RETURN") : source;
+            bytes += source.Length + (hasAlias ? name.Length : 0);
+            if (bytes > SearchLimits.ReturnedBytesMax)
+            {
+                throw new SearchException($"RETURN is limited to {SearchLimits.ReturnedBytesMax} bytes");
+            }
+
+            _returned.Add((source, name));
+        }
+    }
+
+    /// <summary>As in Redis, distances come first, then the field that is sorted by, and then the others in the order of RETURN. The first of one name counts.</summary>
+    private Column[] ColumnsOf(List<string> distances)
+    {
+        List<string> leading = _sortName is null ? distances : [.. distances, _sortName];
+        return [.. (_returned ?? leading.Select(name => (Source: name, Name: name)))
+            .DistinctBy(field => field.Name)
+            .OrderBy(field => (uint)leading.IndexOf(field.Name))
+            .Select(field => ColumnOf(field.Source, field.Name, distances))];
+    }
+
+    private Column ColumnOf(string source, string name, List<string> distances)
+    {
+        int distance = distances.IndexOf(source);
+        return new Column(Encoding.Latin1.GetBytes(name), distance < 0 ? new FieldSource(definition, source) : null, distance);
+    }
+}

@@ -1,0 +1,59 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>A value of a result under its name: a field of the document, or one of the query's distances.</summary>
+/// <param name="Name">What the reply calls it.</param>
+/// <param name="Source">Where a document has it; null for a distance.</param>
+/// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>
+internal sealed record Column(byte[] Name, FieldSource? Source, int Distance = -1);
+
+/// <summary>What an FT.SEARCH asks for, with all names looked up.</summary>
+internal sealed record SearchPlan
+{
+    public required IndexDefinition Definition { get; init; }
+
+    public required Query Query { get; init; }
+
+    /// <summary><see cref="Scorer.None"/> if the reply does not depend on scores.</summary>
+    public required Scorer Scorer { get; init; }
+
+    public required long? TimeoutMs { get; init; }
+
+    public required int Offset { get; init; }
+
+    /// <summary>The rows of the page; 0 if only the total is wanted.</summary>
+    public required int Count { get; init; }
+
+    /// <summary>SORTBY; null to sort by score.</summary>
+    public required Column? SortBy { get; init; }
+
+    public required bool IsDescending { get; init; }
+
+    public required bool WithScores { get; init; }
+
+    public required bool WithSortKeys { get; init; }
+
+    /// <summary>False for NOCONTENT and RETURN 0.</summary>
+    public required bool WithContent { get; init; }
+
+    /// <summary>The values that a row starts with, in the order of the reply.</summary>
+    public required IReadOnlyList<Column> Columns { get; init; }
+
+    /// <summary>Whether the whole document follows the columns, as it does without RETURN.</summary>
+    public required bool ReturnsDocument { get; init; }
+
+    /// <summary>Dialect 3: a JSON path gives all its matches.</summary>
+    public required bool PrintsAllMatches { get; init; }
+
+    /// <summary>
+    /// How many of its best rows a shard must send. Which of its k nearest are among the k nearest of all shards, only the merge can tell. So it sends them
+    /// all, unless the result is in the order of distance too.
+    /// </summary>
+    public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
+
+    private bool IsSortedByNearness => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;
+}

@@ -1,0 +1,121 @@
+using AkkaKv.Protocol;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>The reply of FT.SEARCH. In RESP2 it is one flat array that starts with the total, in RESP3 a map with a map for each row.</summary>
+internal static class SearchReply
+{
+    private const int FieldUnits = 2;
+
+    public static IEnumerable<Step> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
+    {
+        var meter = new StepMeter();
+        bool hasMaps = reply.RespVersion >= 3;
+        int itemsOfRow = 1 + (plan.WithScores ? 1 : 0) + (plan.WithSortKeys ? 1 : 0) + (plan.WithContent ? 1 : 0);
+        if (hasMaps)
+        {
+            reply.Literal("%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n"u8);
+            reply.Array(rows.Count);
+        }
+        else
+        {
+            reply.Array(1 + ((long)rows.Count * itemsOfRow));
+            reply.Integer(total);
+        }
+
+        foreach (ResultRow row in rows)
+        {
+            if (hasMaps)
+            {
+                reply.Map(itemsOfRow + 1);
+            }
+
+            WriteHead(reply, plan, row);
+            meter.AddBytes(row.Key.Length + row.SortKey.Length);
+            if (plan.WithContent)
+            {
+                Label(reply, "extra_attributes"u8);
+                var content = new PartReader(row.Content);
+                int count = content.ReadCount();
+                reply.Map(count);
+                for (int i = 0; i < count; i++)
+                {
+                    meter.AddBytes(WriteField(reply, content));
+                    if (meter.EndsStep(FieldUnits))
+                    {
+                        yield return default;
+                    }
+                }
+
+                content.ExpectEnd();
+            }
+
+            if (hasMaps)
+            {
+                reply.Literal("+values\r\n*0\r\n"u8);
+            }
+
+            if (meter.EndsStep(FieldUnits * itemsOfRow))
+            {
+                yield return default;
+            }
+        }
+
+        if (hasMaps)
+        {
+            reply.SimpleString("total_results"u8);
+            reply.Integer(total);
+            reply.Literal("+warning\r\n*0\r\n"u8);
+        }
+    }
+
+    private static void WriteHead(ReplyWriter reply, SearchPlan plan, ResultRow row)
+    {
+        Label(reply, "id"u8);
+        reply.Bulk(row.Key.Span);
+        if (plan.WithScores)
+        {
+            Label(reply, "score"u8);
+            reply.Double(row.Score);
+        }
+
+        if (plan.WithSortKeys)
+        {
+            Label(reply, "sortkey"u8);
+            if (row.SortKey.IsEmpty)
+            {
+                reply.NullBulk();
+            }
+            else
+            {
+                reply.Bulk(row.SortKey.Span);
+            }
+        }
+    }
+
+    /// <summary>Returns the bytes of the field.</summary>
+    private static long WriteField(ReplyWriter reply, PartReader content)
+    {
+        ReadOnlySpan<byte> name = content.ReadBytes().Span;
+        reply.Bulk(name);
+        if (content.ReadCount() == 0)
+        {
+            reply.NullBulk();
+            return name.Length;
+        }
+
+        ReadOnlySpan<byte> value = content.ReadBytes().Span;
+        reply.Bulk(value);
+        return (long)name.Length + value.Length;
+    }
+
+    private static void Label(ReplyWriter reply, ReadOnlySpan<byte> name)
+    {
+        if (reply.RespVersion >= 3)
+        {
+            reply.SimpleString(name);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Buffers;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>FT.SEARCH.</summary>
+public sealed class SearchRequest : IQueryRequest
+{
+    private readonly SearchPlan _plan;
+
+    private SearchRequest(SearchPlan plan) => _plan = plan;
+
+    /// <inheritdoc/>
+    public Query Query => _plan.Query;
+
+    /// <inheritdoc/>
+    public bool UsesScores => _plan.Scorer != Scorer.None;
+
+    /// <inheritdoc/>
+    public long? TimeoutMs => _plan.TimeoutMs;
+
+    /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
+    /// <exception cref="SearchException">The request is wrong, or has an option that is not served.</exception>
+    public static IQueryRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect) =>
+        new SearchRequest(new SearchParser(definition, defaultDialect).Parse(arguments));
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> Answer(SearchIndex index, QueryScope scope) =>
+        Search(index, scope, _plan.Offset, _plan.Count, page => SearchReply.Write(scope.Reply, _plan, page.Total, page.Rows));
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+        Search(index, scope, 0, _plan.RowsOfPart, page => SearchParts.Write(part, page.Total, page.Rows));
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchParts.Merge(parts, _plan, scope);
+
+    private IEnumerable<Step> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<PageSearch, IEnumerable<Step>> write)
+    {
+        var page = new PageSearch(_plan, index, scope);
+        foreach (Step step in page.Run(offset, count))
+        {
+            yield return step;
+        }
+
+        foreach (Step step in write(page))
+        {
+            yield return step;
+        }
+    }
+}
