@@ -1,0 +1,190 @@
+using System.Collections.Frozen;
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Indexes;
+
+namespace AkkaKv.Search.Schema;
+
+/// <summary>What FT.INFO says about the queries of an index.</summary>
+/// <param name="Queries">How many have been run.</param>
+/// <param name="Cursors">The open cursors of the index.</param>
+/// <param name="CursorsMax">How many it may have.</param>
+/// <param name="ServerCursors">The open cursors of all indexes.</param>
+public readonly record struct IndexUsage(long Queries, int Cursors, int CursorsMax, int ServerCursors);
+
+/// <summary>The reply of FT.INFO.</summary>
+/// <remarks>
+/// Names, order and types are those of Redis 8, because some clients read by position. That is also why the figures of structures that only Redis
+/// has are there, as zeros.
+/// </remarks>
+public static class IndexInfoReply
+{
+    /// <summary>The figures, at any level of the reply, whose value for a cluster is the sum of its shards'. A word counts in each shard that has it.</summary>
+    public static readonly FrozenSet<string> AdditiveFigures =
+    [
+        "num_docs", "max_doc_id", "num_terms", "num_records", "inverted_sz_mb", "vector_index_sz_mb", "doc_table_size_mb",
+        "total_index_memory_sz_mb", "hash_indexing_failures", "indexing failures", "global_idle", "global_total", "index_capacity", "index_total",
+    ];
+
+    private const double Megabyte = 1024 * 1024;
+
+    private static readonly string[] CollectorFigures =
+    [
+        "bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms", "last_run_time_ms", "gc_numeric_trees_missed", "gc_blocks_denied",
+    ];
+
+    /// <summary>Writes the reply.</summary>
+    /// <param name="reply">Where it goes.</param>
+    /// <param name="index">The definition.</param>
+    /// <param name="figures">The counts and sizes.</param>
+    /// <param name="builtShare">How much of the index is built, from 0 to 1.</param>
+    /// <param name="usage">Its queries and cursors.</param>
+    public static void Write(ReplyWriter reply, IndexDefinition index, IndexFigures figures, double builtShare, IndexUsage usage = default) =>
+        WriteValue(reply, new Map(
+        [
+            ("index_name", index.Name),
+            ("index_options", SchemaNames.FlagsOf(index)),
+            ("index_definition", Describe(index)),
+            ("attributes", index.Fields.Select(Describe).ToArray()),
+            .. Sizes(figures),
+            ("hash_indexing_failures", figures.Failures),
+            ("total_indexing_time", 0.0),
+            ("indexing", builtShare < 1 ? 1 : 0),
+            ("percent_indexed", builtShare),
+            ("number_of_uses", usage.Queries),
+            ("cleaning", 0),
+            ("gc_stats", new Map([.. CollectorFigures.Select(name => (name, (object?)0.0))])),
+            ("cursor_stats", new Map(
+            [
+                ("global_idle", usage.ServerCursors), ("global_total", usage.ServerCursors),
+                ("index_capacity", usage.CursorsMax), ("index_total", usage.Cursors),
+            ])),
+            ("stopwords_list", index.StopWords),
+            ("Index Errors", new Map([.. Errors(new(figures.Failures, figures.LastError, figures.LastErrorKey)), ("background indexing status", "OK")])),
+            ("field statistics", index.Fields.Select(field => Statistics(field, figures)).ToArray()),
+        ]));
+
+    // Redis names the default language only if it is not English, and Redis OM takes an index that names it for outdated.
+    private static Map Describe(IndexDefinition index) => new(
+    [
+        ("key_type", SchemaNames.Of(index.On)),
+        ("prefixes", index.Prefixes),
+        ("filter", index.Filter),
+        ("default_score", index.DefaultScore),
+        ("score_field", index.ScoreField),
+        ("indexes_all", "false"),
+    ]);
+
+    private static Map Describe(FieldDefinition field) =>
+        new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaNames.TypeOf(field)), .. OptionsOf(field)], SchemaNames.FlagsOf(field));
+
+    private static (string, object?)[] OptionsOf(FieldDefinition field) => field switch
+    {
+        TextField text => [("WEIGHT", text.Weight)],
+        TagField tag => [("SEPARATOR", tag.Separator is { } separator ? ((char)separator).ToString() : "")],
+        VectorField vector =>
+        [
+            ("algorithm", SchemaNames.Of(vector.Algorithm)),
+            ("data_type", SchemaNames.VectorTypes[(int)vector.Type]),
+            ("dim", vector.Dimensions),
+            ("distance_metric", SchemaNames.Metrics[(int)vector.Metric]),
+            .. GraphOptionsOf(vector),
+        ],
+        _ => [],
+    };
+
+    private static (string, object?)[] GraphOptionsOf(VectorField field) => field.Algorithm == VectorAlgorithm.Hnsw
+        ? [("M", field.M), ("ef_construction", field.EfConstruction), ("ef_runtime", field.EfRuntime)]
+        : [];
+
+    private static (string, object?)[] Sizes(IndexFigures figures) =>
+    [
+        ("num_docs", figures.Documents),
+        ("max_doc_id", figures.DocumentIdMax),
+        ("num_terms", figures.Terms),
+        ("num_records", figures.Records),
+        ("inverted_sz_mb", figures.InvertedBytes / Megabyte),
+        ("vector_index_sz_mb", figures.VectorBytes / Megabyte),
+        ("total_inverted_index_blocks", 0),
+        ("offset_vectors_sz_mb", 0.0),
+        ("doc_table_size_mb", figures.DocumentBytes / Megabyte),
+        ("sortable_values_size_mb", 0.0),
+        ("key_table_size_mb", 0.0),
+        ("tag_overhead_sz_mb", 0.0),
+        ("text_overhead_sz_mb", 0.0),
+        ("total_index_memory_sz_mb", figures.TotalBytes / Megabyte),
+        ("geoshapes_sz_mb", 0.0),
+        ("records_per_doc_avg", Average(figures.Records, figures.Documents)),
+        ("bytes_per_record_avg", Average(figures.InvertedBytes, figures.Records)),
+        ("offsets_per_term_avg", 0.0),
+        ("offset_bits_per_record_avg", 0.0),
+    ];
+
+    private static double Average(long sum, long count) => count == 0 ? 0 : (double)sum / count;
+
+    private static Map Statistics(FieldDefinition field, IndexFigures figures) => new(
+        [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new Map(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
+
+    private static (string, object?)[] Errors(FieldFailures failures) =>
+        [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"), ("last indexing error key", failures.LastErrorKey ?? "N/A")];
+
+    private static void WriteValue(ReplyWriter reply, object value)
+    {
+        switch (value)
+        {
+            case string text when text.AsSpan().ContainsAny('\r', '\n'):
+                reply.Bulk(Encoding.Latin1.GetBytes(text));
+                break;
+            case string text:
+                reply.SimpleString(Encoding.Latin1.GetBytes(text));
+                break;
+            case int number:
+                reply.Integer(number);
+                break;
+            case long number:
+                reply.Integer(number);
+                break;
+            case double number:
+                reply.Double(number);
+                break;
+            case Map map:
+                WriteMap(reply, map);
+                break;
+            default:
+                var items = (IReadOnlyList<object>)value;
+                reply.Array(items.Count);
+                WriteAll(reply, items);
+                break;
+        }
+    }
+
+    // RESP3 has a field's flags as one more entry; in RESP2 they follow the entries as single words.
+    private static void WriteMap(ReplyWriter reply, Map map)
+    {
+        bool isResp2 = reply.RespVersion == 2;
+        (string Name, object? Value)[] entries = [.. map.Entries, ("flags", isResp2 ? null : map.Flags)];
+        object[] items = [.. entries.Where(entry => entry.Value is not null).SelectMany(entry => new[] { entry.Name, entry.Value! })];
+        if (isResp2)
+        {
+            items = [.. items, .. map.Flags ?? []];
+            reply.Array(items.Length);
+        }
+        else
+        {
+            reply.Map(items.Length / 2);
+        }
+
+        WriteAll(reply, items);
+    }
+
+    private static void WriteAll(ReplyWriter reply, IReadOnlyList<object> items)
+    {
+        foreach (object item in items)
+        {
+            WriteValue(reply, item);
+        }
+    }
+
+    // An entry whose value is null is left out.
+    private sealed record Map((string Name, object? Value)[] Entries, string[]? Flags = null);
+}
