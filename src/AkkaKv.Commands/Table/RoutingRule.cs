@@ -26,6 +26,18 @@ public enum RouteTo
     /// <summary>The shard that the cursor names.</summary>
     Cursor,
 
+    /// <summary>Every shard that has slots.</summary>
+    Owners,
+
+    /// <summary>Every shard that has slots searches them, and one merges their parts.</summary>
+    Query,
+
+    /// <summary>The first shard and then all others, so that all define their search indexes alike.</summary>
+    IndexDefinitions,
+
+    /// <summary>The shard that owns the slot in the lowest bits of FT.CURSOR's id.</summary>
+    QueryCursor,
+
     /// <summary>The router handles it, as its <see cref="RouterAction"/> says.</summary>
     Router,
 
@@ -65,6 +77,12 @@ public enum MergeBy
 
     /// <summary>SLOWLOG GET, with the newest entries first.</summary>
     SlowLog,
+
+    /// <summary>The elements that all replies have.</summary>
+    CommonElements,
+
+    /// <summary>FT.INFO, with the sums of the figures and the least progress.</summary>
+    IndexInfo,
 }
 
 /// <summary>What a router must do for a command besides forwarding it.</summary>
@@ -172,6 +190,15 @@ internal static class Route
     public static RoutingRule WrittenShards { get; } = new(RouteTo.WrittenShards, MergeBy.Minimum);
 
     public static RoutingRule OneServerOnly { get; } = new(RouteTo.Refused) { Reason = "This command is for one server; a router of several shards does not pass it on" };
+
+    public static RoutingRule Query { get; } = new(RouteTo.Query);
+
+    public static RoutingRule ChangeIndexes { get; } = new(RouteTo.IndexDefinitions) { Changes = true };
+
+    /// <summary>A read moves the cursor. If a router repeated one whose reply was lost, the client would miss rows.</summary>
+    public static RoutingRule ByQueryCursor { get; } = new(RouteTo.QueryCursor) { Changes = true };
+
+    public static RoutingRule Owners(MergeBy merge) => new(RouteTo.Owners, merge);
 
     public static RoutingRule Split(MergeBy merge) => new(RouteTo.SplitKeys, merge);
 

@@ -101,8 +101,12 @@ internal sealed class RequestQueue(RequestPool pool)
         ReplyBytes += bytes.Length;
     }
 
+    /// <summary>Counts a part that may be much larger than the client's request.</summary>
+    public void CountPart(Request part) => RequestBytes += part.Details!.CountedBytes = part.Bytes.Length;
+
     public void ReleasePart(Request part)
     {
+        RequestBytes -= part.Details!.CountedBytes;
         ClearReply(part);
         pool.Return(part);
     }

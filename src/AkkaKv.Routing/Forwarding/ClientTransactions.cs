@@ -157,7 +157,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
             return RouterErrors.NotInTransaction;
-        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor)
+        if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor or RouteTo.Owners or RouteTo.Query or RouteTo.IndexDefinitions)
             return RouterErrors.SeveralShardsInTransaction;
         return Crosses(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
     }

@@ -5,6 +5,7 @@ using AkkaKv.Routing.Clients;
 using AkkaKv.Routing.Masters;
 using AkkaKv.Routing.Merging;
 using AkkaKv.Routing.Requests;
+using AkkaKv.Routing.Searching;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
@@ -21,6 +22,7 @@ internal sealed class FanOut(RoutedClient client)
     {
         RouteTo.SplitKeys => request.Slot == Request.SeveralSlots,
         RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Cursor => request.Slot == Request.NoSlot,
+        RouteTo.Owners or RouteTo.Query or RouteTo.IndexDefinitions => true,
         _ => false,
     };
 
@@ -29,6 +31,13 @@ internal sealed class FanOut(RoutedClient client)
     {
         var details = request.EnsureDetails();
         var rule = request.Command.Rule;
+        if (rule.To is RouteTo.Query or RouteTo.IndexDefinitions)
+        {
+            var rounds = details.Rounds ??= rule.To == RouteTo.Query ? new DistributedQuery(client, request) : new DefinitionChange(client, request);
+            if (rounds.IsRoundOver || details.PartsVersion != Shards.Version)
+                rounds.ReplaceParts();
+        }
+
         if (details.Parts is not { } parts)
         {
             parts = details.Parts = [];
@@ -44,7 +53,7 @@ internal sealed class FanOut(RoutedClient client)
             Split(request, keyIndexes);
         }
 
-        if (rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards)
+        if (rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Owners)
             ChooseShards(request, parts);
         details.PartsVersion = Shards.Version;
         return parts;
@@ -55,6 +64,12 @@ internal sealed class FanOut(RoutedClient client)
         var details = request.Details!;
         if (!details.Parts!.TrueForAll(part => part.State == RequestState.Answered))
             return;
+        if (details.Rounds is { } rounds)
+        {
+            rounds.OnAnswered(details.Parts);
+            return;
+        }
+
         var merged = new ByteBuffer();
         if (details.Cursor is { } cursor)
             cursor.WriteReply(details.Parts[0].Reply.Span, Shards.Map!, merged);
@@ -75,6 +90,7 @@ internal sealed class FanOut(RoutedClient client)
         {
             RouteTo.LiveShards => shard is { IsInUse: true, IsUp: true },
             RouteTo.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
+            RouteTo.Owners => shard.HasSlots,
             _ => shard.IsInUse,
         }).Select(client.Lanes.Of).DefaultIfEmpty(client.Lanes.Home!).ToList();
         foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.Lane!)).ToArray())
@@ -149,7 +165,7 @@ internal sealed class FanOut(RoutedClient client)
         RequestWriter.Write(AddPart(request, client.Lanes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedArguments([.. words]).View);
     }
 
-    private Request AddPart(Request request, Lane lane)
+    public Request AddPart(Request request, Lane lane)
     {
         var part = Pool.TakeEmpty();
         (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks, request.HasCaching, request);

@@ -69,6 +69,13 @@ internal sealed class Forwarder
             _barrier = null;
     }
 
+    /// <summary>A request that runs alone has another round of parts.</summary>
+    public void SendAgain(Request request, long pauseMs)
+    {
+        (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);
+        _pausedUntilMs = _loop.NowMs + pauseMs;
+    }
+
     public void Advance()
     {
         if (NeedsRecovery && !TryRecover())
@@ -218,6 +225,8 @@ internal sealed class Forwarder
             return false;
         if (request.State != RequestState.Unsent)
             return true;
+        if (request.Details!.Rounds?.AwaitedShard is { } awaited)
+            return WaitOrGiveUp(request, Lanes.Of(awaited));
         var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
         if (unsent.Exists(part => _sender.MustDrain(part, part.Lane!)))
             return false;
@@ -307,6 +316,8 @@ internal sealed class Forwarder
             _planner.Plan(request);
         if (request.State != RequestState.Unsent)
             return;
+        if (request.Details?.Rounds is { IsRoundOver: true })
+            FanOut.MakeParts(request);
         if (request.Details?.Parts is { Count: > 0 } parts)
         {
             parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));

@@ -25,6 +25,13 @@ internal static class ReplyMerge
         var replies = parts.ConvertAll(part => part.Reply);
         if (by == MergeBy.OneSucceeds && !replies.TrueForAll(IsError))
             replies.RemoveAll(IsError);
+        if (by == MergeBy.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
+        {
+            // A client that reads the first words creates the index, which completes it.
+            output.Write([.. unknown.Span[..^2], .. " at some shards only; repeat the command that created or dropped it through the router\r\n"u8]);
+            return;
+        }
+
         if (replies.Find(IsError) is { } error)
         {
             output.Write(request.Command.MayWrite && !replies.TrueForAll(IsRefusal) ? PartlyExecuted(replies) : error.Span);
@@ -44,6 +51,12 @@ internal static class ReplyMerge
                 break;
             case (MergeBy.Elements, '*'):
                 WriteArray([.. replies.SelectMany(Slices)], output);
+                break;
+            case (MergeBy.CommonElements, '*' or '~'):
+                WriteCommonElements(replies, output);
+                break;
+            case (MergeBy.IndexInfo, '*' or '%'):
+                IndexInfoSum.Write(replies, output);
                 break;
             case (MergeBy.Values, '*'):
                 WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First).Select(value => value.Second)], output);
@@ -80,7 +93,15 @@ internal static class ReplyMerge
         return elements;
     }
 
+    /// <summary>The elements of an array or a set, or the keys and values of a map.</summary>
+    public static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) => Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
+
+    /// <summary>An error's text without the sentence that nothing was executed.</summary>
+    public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
+
     private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
+
+    private static bool IsUnknownIndex(ByteBuffer reply) => reply.Span.StartsWith("-Unknown index name"u8);
 
     /// <summary>Whether a shard says that it has executed nothing.</summary>
     private static bool IsRefusal(ByteBuffer reply) => IsError(reply) && !RouterErrors.HidesReply(reply.Span);
@@ -90,15 +111,12 @@ internal static class ReplyMerge
     {
         if (replies.Find(IsRefusal) is not { } refusal)
             return replies.Find(IsError)!.Span;
-        var reason = Encoding.UTF8.GetString(refusal.Span[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
-        return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {reason}\r\n");
+        return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
     }
 
     private static long ReadInteger(ReadOnlySpan<byte> reply) => Utf8Parser.TryParse(reply[1..], out long number, out _) ? number : 0;
 
     private static long TimeOfSlowEntry(ReadOnlyMemory<byte> entry) => Elements(entry.Span) is [_, var time, ..] ? ReadInteger(entry.Span[time]) : 0;
-
-    private static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) => Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
 
     private static void WriteHeader(ByteBuffer output, char type, long number) => output.Write(Encoding.ASCII.GetBytes($"{type}{Words.Number(number)}\r\n"));
 
@@ -106,6 +124,14 @@ internal static class ReplyMerge
     {
         WriteHeader(output, '*', elements.Count);
         elements.ForEach(element => output.Write(element.Span));
+    }
+
+    /// <summary>A client that finds no index in FT._LIST creates it, which completes an FT.CREATE that has reached only some shards.</summary>
+    private static void WriteCommonElements(List<ByteBuffer> replies, ByteBuffer output)
+    {
+        var common = replies.Select(reply => Slices(reply).Select(element => Encoding.Latin1.GetString(element.Span))).Aggregate((all, next) => [.. all.Intersect(next)]).ToList();
+        WriteHeader(output, (char)replies[0].Span[0], common.Count);
+        common.ForEach(element => output.Write(Encoding.Latin1.GetBytes(element)));
     }
 
     private static void WriteMinima(List<ByteBuffer> replies, ByteBuffer output)

@@ -133,6 +133,12 @@ internal sealed class RequestDetails
 
     public Merging.ShardCursor? Cursor { get; set; }
 
+    /// <summary>Of a request whose parts are sent in several rounds: how far it has come.</summary>
+    public Searching.Rounds? Rounds { get; set; }
+
+    /// <summary>Of a part: its bytes that count towards the client's memory.</summary>
+    public int CountedBytes { get; set; }
+
     /// <summary>Whether the user's rights were checked ahead.</summary>
     public bool IsChecked { get; set; }
 

@@ -10,6 +10,9 @@ internal sealed class RequestPool
     private const int KeptMax = 8 * 1024;
     private const int GroupsKeptMax = 2 * 1024;
 
+    /// <summary>FT.CURSOR READ index id.</summary>
+    private const int CursorIdAt = 3;
+
     private readonly Stack<Request> _free = new();
     private readonly Stack<Request> _freeGroups = new();
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
@@ -43,6 +46,8 @@ internal sealed class RequestPool
         request.Command = RoutedCommand.Of(arguments);
         if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
             request.Slot = row.OnlyKeyAt > 0 ? KeySlot.Of(arguments[row.OnlyKeyAt]) : SlotOfKeys(row, arguments);
+        else if (hasSlots && request.Command.Rule.To == RouteTo.QueryCursor)
+            request.Slot = SlotOfCursor(arguments);
         return request;
     }
 
@@ -73,6 +78,10 @@ internal sealed class RequestPool
             _keys.Clear();
         return _keys;
     }
+
+    /// <summary>Any master can say what is wrong with an id that is no number.</summary>
+    private static int SlotOfCursor(in Arguments arguments) =>
+        arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : Request.NoSlot;
 
     private int SlotOfKeys(CommandRow row, in Arguments arguments)
     {

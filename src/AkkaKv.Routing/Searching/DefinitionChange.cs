@@ -1,0 +1,124 @@
+using System.Collections;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Merging;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
+/// <remarks>
+/// <para>
+/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as "Index already exists" only if no
+/// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
+/// </para>
+/// <para>
+/// The first shard decides between clients that create different indexes of one name at the same time. The change is complete when the owner of every slot has made it: a shard
+/// that gets its first slots later gets the definitions with them.
+/// </para>
+/// </remarks>
+internal sealed class DefinitionChange(RoutedClient client, Request request) : Rounds(client, request)
+{
+    private readonly HashSet<RoutedShard> _done = [];
+    private readonly BitArray _covered = new(KeySlot.Count);
+
+    /// <summary>The reply of a shard that has changed.</summary>
+    private byte[]? _success;
+
+    /// <summary>The reply of a shard that had nothing to change.</summary>
+    private byte[]? _repetition;
+
+    /// <summary>Whether a shard may have changed without saying so.</summary>
+    private bool _isInDoubt;
+
+    /// <summary>A shard that is known to be down leaves the others unchanged.</summary>
+    public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
+
+    private bool IsAccepted => (_success ?? _repetition) is not null;
+
+    private bool IsComplete => IsAccepted && Enumerable.Range(0, KeySlot.Count).All(slot => _covered[slot] || Shards.Map!.IndexOfOwner(slot) < 0);
+
+    public override void OnAnswered(List<Request> parts)
+    {
+        var errors = TakeReplies(parts);
+        if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
+        {
+            Fail(refusal);
+        }
+        else if (errors.Count > 0)
+        {
+            if (!TryAgain(UsualPatienceMs))
+                Fail(errors[0]);
+        }
+        else if (IsComplete)
+        {
+            // With several shards, the others show whether a change is new whose first reply was lost.
+            Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
+        }
+        else if (!ListOwners().TrueForAll(_done.Contains))
+        {
+            Continue();
+        }
+        else
+        {
+            // Slots have moved meanwhile, or the router has not heard yet where they are.
+            _done.Clear();
+            if (!TryAgain(UsualPatienceMs))
+                Fail(RouterErrors.SlotMoved.Reply);
+        }
+    }
+
+    protected override void OnInterrupted(List<Request> parts) => TakeReplies(parts);
+
+    protected override void AddParts()
+    {
+        // The last remaining shard may have left meanwhile. Asking another one again changes nothing.
+        var owners = ListOwners();
+        foreach (var shard in owners.Where(shard => !_done.Contains(shard)).Take(IsAccepted ? owners.Count : 1).DefaultIfEmpty(owners[0]))
+            AddPart(shard).Write(Request.Bytes.Span);
+    }
+
+    /// <summary>Returns the errors of the shards that have not made the change.</summary>
+    private List<byte[]> TakeReplies(List<Request> parts)
+    {
+        var errors = new List<byte[]>();
+        foreach (var (part, shard) in parts.Zip(Asked).Where(pair => pair.First.State == RequestState.Answered))
+        {
+            _isInDoubt |= RouterErrors.HidesReply(part.Reply.Span);
+            if (TakeReply(part.Reply) is { } error)
+                errors.Add(error);
+            else
+                _done.Add(shard);
+        }
+
+        return errors;
+    }
+
+    private byte[]? TakeReply(ByteBuffer reply)
+    {
+        if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var owned, var wasInEffect, var usual] || PartReply.ReadSlots(owned) is not { } slots)
+            return RouterErrors.IsError(reply.Span) ? reply.Span.ToArray() : SearchErrors.NotUnderstood.Reply;
+
+        // The definitions of a shard without slots do not count.
+        if (slots.Count == 0)
+            return null;
+        if (wasInEffect.Span.StartsWith(":1"u8))
+            _repetition ??= usual.ToArray();
+        else if (RouterErrors.IsError(usual.Span))
+            return usual.ToArray();
+        else
+            _success ??= usual.ToArray();
+        foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
+            _covered[slot] = true;
+        return null;
+    }
+
+    private void Fail(byte[] error)
+    {
+        if (_success is null && !_isInDoubt)
+            Client.Replies.Answer(Request, error);
+        else
+            Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(error)));
+    }
+}

@@ -1,0 +1,136 @@
+using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>FT.SEARCH or FT.AGGREGATE over all shards. The router understands neither the query nor the parts; it checks that the parts fit together.</summary>
+/// <remarks>
+/// <code>
+/// BEGIN at all ──► SCORE at all ──► MERGE at one ──► the reply
+///      └─────── without scores ───────┘
+/// </code>
+/// Each master says which slots it has searched, so the router's own slot map may be out of date. If they do not add up, the query begins again.
+/// </remarks>
+internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
+{
+    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
+    private const long DisagreementMs = 1_000;
+
+    /// <summary>The parts travel in one request, which is one array.</summary>
+    private const long PartsBytesMax = 1024 * 1024 * 1024;
+
+    /// <summary>More than the words before the inputs take, without the index's name.</summary>
+    private const int HeadBytesMax = 256;
+
+    private string _stage = ShardQueryWords.Begin;
+    private string _fingerprint = "";
+    private List<PartReply> _inputs = [];
+
+    public override void OnAnswered(List<Request> parts)
+    {
+        if (parts.Find(part => IsError(part) && !MayPass(part)) is { } failed)
+        {
+            Client.Replies.Answer(Request, failed.Reply.Span);
+        }
+        else if (parts.Find(IsError) is { } refused)
+        {
+            if (!TryFromStart(UsualPatienceMs))
+                Client.Replies.Answer(Request, RouterErrors.HidesReply(refused.Reply.Span) ? SearchErrors.Unconfirmed.Reply : refused.Reply.Span);
+        }
+        else if (_stage == ShardQueryWords.Merge)
+        {
+            Client.Replies.Answer(Request, parts[0].Reply.Span);
+        }
+        else
+        {
+            List<PartReply> replies = [.. parts.Select(part => PartReply.Read(part.Reply)).OfType<PartReply>()];
+            if (replies.Count == parts.Count)
+                OnReplies(replies);
+            else
+                Client.Replies.Fail(Request, SearchErrors.NotUnderstood);
+        }
+    }
+
+    protected override void OnInterrupted(List<Request> parts) => Reset();
+
+    protected override void AddParts()
+    {
+        var owners = ListOwners();
+        if (_stage == ShardQueryWords.Merge)
+            Write(owners.Find(shard => shard == Client.Lanes.Home!.Shard) ?? owners[0]);
+        else
+            owners.ForEach(Write);
+        _inputs = [];
+    }
+
+    private static bool IsError(Request part) => RouterErrors.IsError(part.Reply.Span);
+
+    /// <summary>Whether a master's error may be gone at the next attempt. The router's own errors come after it has waited already.</summary>
+    private static bool MayPass(Request part) => part.Lane is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
+
+    private void OnReplies(List<PartReply> replies)
+    {
+        var first = replies[0];
+        if (replies.FindIndex(reply => reply.Fingerprint != first.Fingerprint) is >= 0 and var other)
+        {
+            var lacking = replies.FindIndex(reply => reply.Fingerprint.Length == 0);
+            RepeatOrFail(DisagreementMs, lacking >= 0 ? SearchErrors.IndexMissing(Asked[lacking].Name) : SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
+        }
+        else if (replies.Find(reply => reply.IsError) is { } failed)
+        {
+            Client.Replies.Answer(Request, failed.Payload.Span);
+        }
+        else if (!replies.TrueForAll(reply => reply.NextStage == first.NextStage) || !MayFollow(first.NextStage))
+        {
+            Client.Replies.Fail(Request, SearchErrors.NotUnderstood);
+        }
+        else if (!PartReply.CoverEachSlotOnce(replies))
+        {
+            RepeatOrFail(UsualPatienceMs, SearchErrors.NotCovered);
+        }
+        else if (replies.Sum(reply => (long)reply.Payload.Length) + (2L * Request.Bytes.Length) + HeadBytesMax > Math.Min(PartsBytesMax, Client.Loop.Settings.InputBytesMax))
+        {
+            Client.Replies.Fail(Request, SearchErrors.PartsTooLarge);
+        }
+        else
+        {
+            (_stage, _fingerprint, _inputs) = (first.NextStage, first.Fingerprint, replies);
+            Continue();
+        }
+    }
+
+    private bool MayFollow(string stage) => stage == ShardQueryWords.Merge || (stage == ShardQueryWords.Score && _stage == ShardQueryWords.Begin);
+
+    private void RepeatOrFail(long patienceMs, RouterError error)
+    {
+        if (!TryFromStart(patienceMs))
+            Client.Replies.Fail(Request, error);
+    }
+
+    private bool TryFromStart(long patienceMs)
+    {
+        Reset();
+        return TryAgain(patienceMs);
+    }
+
+    private void Reset() => (_stage, _fingerprint, _inputs) = (ShardQueryWords.Begin, "", []);
+
+    private void Write(RoutedShard shard)
+    {
+        var (output, arguments) = (AddPart(shard), Client.Loop.Requests.Parse(Request));
+        var head = Words.Of(arguments.Text(0), arguments.Text(1), ShardQueryWords.Marker, _stage, _fingerprint, Words.Number(_inputs.Count)).View;
+        RequestWriter.WriteHeader(output, head.Count + _inputs.Count + arguments.Count);
+        WriteAll(output, head);
+        _inputs.ForEach(input => output.Write(input.Payload.Span));
+        WriteAll(output, arguments);
+    }
+
+    private static void WriteAll(ByteBuffer output, in Arguments arguments)
+    {
+        for (var i = 0; i < arguments.Count; i++)
+            RequestWriter.WriteArgument(output, arguments[i]);
+    }
+}
