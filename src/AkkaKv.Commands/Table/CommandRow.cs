@@ -205,7 +205,7 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
         Id = nextId++;
-        OnlyKeyAt = Keys is [{ Begin: SearchIndex first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
+        OnlyKeyAt = Keys is [{ Begin: SearchPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
         foreach (CommandRow subcommand in Subcommands)
         {
             subcommand.Join(group, this, ref nextId);

@@ -15,13 +15,13 @@ internal static class DescribedKeys
     public static void Find(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys)
     {
         int arguments = request.Count;
-        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request) && !row.Keys.Any(spec => spec.Begin is SearchIndex index && index.Position >= arguments))
+        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request) && !row.Keys.Any(spec => spec.Begin is SearchPosition index && index.Position >= arguments))
         {
             return;
         }
 
         keys.Clear();
-        if (row.Keys.FirstOrDefault(spec => spec.Find is KeyCount) is { Begin: SearchIndex begin, Find: KeyCount count })
+        if (row.Keys.FirstOrDefault(spec => spec.Find is KeyCount) is { Begin: SearchPosition begin, Find: KeyCount count })
         {
             CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
 
@@ -37,7 +37,7 @@ internal static class DescribedKeys
     {
         foreach (KeySpec spec in row.Keys)
         {
-            if (spec is { Begin: SearchIndex begin, Find: KeyCount count } && request[begin.Position + count.NumberIndex].SequenceEqual("0"u8))
+            if (spec is { Begin: SearchPosition begin, Find: KeyCount count } && request[begin.Position + count.NumberIndex].SequenceEqual("0"u8))
             {
                 return true;
             }

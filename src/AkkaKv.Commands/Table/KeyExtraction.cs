@@ -77,7 +77,7 @@ public static class KeyExtraction
     {
         switch (search)
         {
-            case SearchIndex index:
+            case SearchPosition index:
                 return index.Position < request.Count ? index.Position : -1;
             case SearchKeyword keyword:
                 byte[] word = Encoding.ASCII.GetBytes(keyword.Keyword);

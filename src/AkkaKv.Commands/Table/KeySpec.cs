@@ -20,11 +20,11 @@ public sealed record KeySpec
 
     /// <summary>Keys from position <paramref name="first"/> on; see <see cref="KeyRange"/> for the others.</summary>
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
-        new() { Flags = flags, Begin = new SearchIndex(first), Find = new KeyRange(last, step, limit) };
+        new() { Flags = flags, Begin = new SearchPosition(first), Find = new KeyRange(last, step, limit) };
 
     /// <summary>Keys whose number stands at position <paramref name="first"/> + <paramref name="numberIndex"/>.</summary>
     public static KeySpec Counted(string flags, int first, int numberIndex, int firstKey, int step) =>
-        new() { Flags = flags, Begin = new SearchIndex(first), Find = new KeyCount(numberIndex, firstKey, step) };
+        new() { Flags = flags, Begin = new SearchPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
 
     /// <summary>Keys behind the word <paramref name="keyword"/>, searched from position <paramref name="startFrom"/> (negative: from the end).</summary>
     public static KeySpec After(string flags, string keyword, int startFrom, int last = 0, int step = 1, int limit = 0) =>
@@ -35,7 +35,7 @@ public sealed record KeySpec
 public abstract record KeySearch;
 
 /// <summary>At a fixed position.</summary>
-public sealed record SearchIndex(int Position) : KeySearch;
+public sealed record SearchPosition(int Position) : KeySearch;
 
 /// <summary>Behind a word, searched from a position; negative positions count from the end and search backwards.</summary>
 public sealed record SearchKeyword(string Keyword, int StartFrom) : KeySearch;

@@ -50,7 +50,7 @@ public sealed class LookAheadTests : IDisposable
     {
         foreach (CommandRow row in CommandTable.Default.Rows.Where(row => row.Touches != TouchedElements.Unknown))
         {
-            Assert.Equal(new SearchIndex(1), row.Keys.Single().Begin);
+            Assert.Equal(new SearchPosition(1), row.Keys.Single().Begin);
         }
     }
 

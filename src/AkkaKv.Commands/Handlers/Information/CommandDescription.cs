@@ -113,8 +113,8 @@ internal static class CommandDescription
     /// <summary>First key, last key and step of the commands whose keys are a range of positions: what clients older than key specifications read.</summary>
     public static (int First, int Last, int Step) PlainRange(CommandRow row)
     {
-        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: SearchIndex, Find: KeyRange });
-        if (spec is not { Begin: SearchIndex begin, Find: KeyRange range } || !ReferenceEquals(spec, row.Keys[0]))
+        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: SearchPosition, Find: KeyRange });
+        if (spec is not { Begin: SearchPosition begin, Find: KeyRange range } || !ReferenceEquals(spec, row.Keys[0]))
         {
             return (0, 0, 0);
         }
@@ -136,7 +136,7 @@ internal static class CommandDescription
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
         foreach (KeySpec spec in row.Keys.Skip(1))
         {
-            if (last >= 0 && spec is { Begin: SearchIndex next, Find: KeyRange range } && next.Position == last + 1)
+            if (last >= 0 && spec is { Begin: SearchPosition next, Find: KeyRange range } && next.Position == last + 1)
             {
                 last = range.Last < 0 ? range.Last : next.Position + range.Last;
             }
@@ -164,7 +164,7 @@ internal static class CommandDescription
         reply.Bulk("begin_search"u8);
         switch (spec.Begin)
         {
-            case SearchIndex index:
+            case SearchPosition index:
                 TypeAndSpec(reply, "index", 1);
                 Pair(reply, "index", index.Position);
                 break;
