@@ -8,6 +8,7 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Scripts;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
@@ -42,6 +43,8 @@ public sealed class CommandEngine : IDisposable
         Closing = new SessionClosing(this);
         Housekeeping = new Housekeeping(this);
         KeyChanges = new KeyChanges(this);
+        Indexes = new IndexCatalog(this, randomSeed);
+        Queries = new QueryScheduler(this);
         Events = new HostEvents(this);
         Definitions = new Definitions(this);
         store.Limits.CopyFrom(settings.Encodings);
@@ -204,6 +207,12 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Reports changed keys to what depends on them.</summary>
     public KeyChanges KeyChanges { get; }
 
+    /// <summary>The search indexes.</summary>
+    public IndexCatalog Indexes { get; }
+
+    /// <summary>Runs long queries in slices.</summary>
+    internal QueryScheduler Queries { get; }
+
     /// <summary>What the host reports about replication, the disk and other servers.</summary>
     public HostEvents Events { get; }
 
@@ -232,8 +241,12 @@ public sealed class CommandEngine : IDisposable
 
     internal CommandRow PingRow { get; }
 
-    /// <summary>Closes the states of Lua. The store belongs to the host.</summary>
-    public void Dispose() => Scripts.Dispose();
+    /// <summary>Closes the states of Lua and frees the search indexes. The store belongs to the host.</summary>
+    public void Dispose()
+    {
+        Scripts.Dispose();
+        Indexes.Dispose();
+    }
 
     /// <summary>Registers a connection. The host sends <see cref="ClientSession.Output"/> and calls <see cref="Disconnect"/> at its end.</summary>
     public ClientSession Connect(ISessionHost host, string address, string localAddress, long nowMs)

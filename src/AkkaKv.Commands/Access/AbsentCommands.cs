@@ -12,7 +12,7 @@ internal static class AbsentCommands
     /// <summary>The one of these categories that Redis 8 has without modules.</summary>
     public const string ArrayCategory = "array";
 
-    private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries", "search");
+    private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries");
 
     private static readonly FrozenSet<string> Commands = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
@@ -22,7 +22,7 @@ internal static class AbsentCommands
     private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
         .Where(row => row.Name.Contains('.'))
         .Select(row => row.Name.Split('.')[0])
-        .Concat(["ts", "timeseries", "ft", "_ft", "search"])
+        .Concat(["ts", "timeseries", "_ft", "search"])
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     public static bool HasCategory(string name) => Categories.Contains(name);

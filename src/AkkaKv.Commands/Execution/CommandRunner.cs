@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Table;
@@ -17,6 +18,7 @@ internal sealed class CommandRunner
     private readonly Propagation _propagation;
     private readonly ServerStatistics _statistics;
     private readonly CallRecorder _calls;
+    private readonly IndexUpdates _indexUpdates;
     private readonly CommandContext _context;
     private int _errorsSeen;
     private long _endedAt;
@@ -31,6 +33,7 @@ internal sealed class CommandRunner
         _propagation = engine.Propagation;
         _statistics = engine.Statistics;
         _calls = engine.Calls;
+        _indexUpdates = engine.Indexes.Updates;
         _context = new CommandContext(engine);
     }
 
@@ -300,6 +303,11 @@ internal sealed class CommandRunner
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         HandlerGuard.Run(_engine, context, row);
+        if (_indexUpdates.HasChanges)
+        {
+            _indexUpdates.Apply(context.NowMs);
+        }
+
         if (isWatched && !row.Has(CommandFlags.RunsScript))
         {
             _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
@@ -339,6 +347,12 @@ internal sealed class CommandRunner
         if (session.Blocked is BlockedOnKeys wait)
         {
             _calls.BeganWait(wait, nanoseconds);
+            return;
+        }
+
+        if (session.Blocked is BlockedByQuery query)
+        {
+            query.Nanoseconds = nanoseconds;
             return;
         }
 

@@ -66,6 +66,9 @@ internal static class HandlerGuard
             {
                 context.Database.Remove(context.Args[position]);
             }
+
+            // The command may have stored a part of its fields without saying so.
+            context.Engine.Indexes.Updates.Note(context.Args[position]);
         }
     }
 }

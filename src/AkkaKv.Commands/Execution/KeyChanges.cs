@@ -4,7 +4,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, MIGRATE and slot imports.</summary>
+/// <summary>Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, search indexes, MIGRATE and slot imports.</summary>
 public sealed class KeyChanges(CommandEngine engine)
 {
     /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
@@ -16,6 +16,11 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.WatchedKeys.Touch(database, key);
         engine.MigratingKeys.Touch(database, key);
         engine.AwaitedKeys.Signal(database, key);
+        if (engine.Indexes.Updates.IsWatching && database.Index == 0)
+        {
+            engine.Indexes.Updates.Note(key);
+        }
+
         if (by is not null && engine.Replication.IsReplica)
         {
             engine.Expiry.OfReplica.KeyChanged(by, database, key);
@@ -41,6 +46,7 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.WatchedKeys.TouchAll(database, replacement, nowMs);
         engine.MigratingKeys.TouchAll(database);
         engine.Slots.Imports.KeysRemoved();
+        engine.Indexes.AllKeysChanged(database);
     }
 
     /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being, or that a STORE command replaces.</summary>

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// Work that commands leave behind and that has to keep pace with them: removing what has expired, freeing large values that were removed, forgetting keys of client-side caches. It is done in
+/// Work that commands leave behind and that has to keep pace with them: removing what has expired, freeing large values that were removed, forgetting keys of client-side caches, long queries, building indexes. It is done in
 /// slices of half a millisecond between requests. What it gets is a share of the time and no number of keys, so that it grows with what there is to do; when nobody else has anything to do, it gets all.
 /// </summary>
 internal sealed class Upkeep(CommandEngine engine)
@@ -39,6 +39,8 @@ internal sealed class Upkeep(CommandEngine engine)
         RemoveForeignKeys,
         SurveySlots,
         MeasureSlots,
+        RunQueries,
+        MaintainIndexes,
     }
 
     /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
@@ -47,9 +49,14 @@ internal sealed class Upkeep(CommandEngine engine)
     /// <summary>A client's request is executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
 
+    /// <summary>There is new work, which begins at the end of the turn.</summary>
+    public void Wake() => _isLeft = true;
+
     /// <summary>Several times a second: looks for what only time brings about, and begins.</summary>
     public void Cron(long nowMs)
     {
+        engine.Indexes.Cron(nowMs);
+        engine.Queries.Cron(nowMs);
         DoSlice(nowMs);
         ClaimWaits.SignalIdle(nowMs);
     }
@@ -114,6 +121,11 @@ internal sealed class Upkeep(CommandEngine engine)
             _restsUntil = ended + ((ended - started) * (100 - share) / share);
             engine.Housekeeping.RequestTurn();
         }
+
+        if (engine.Queries.TakeHasFinished())
+        {
+            engine.Waiting.ResumeReady(nowMs);
+        }
     }
 
     private int Share(long nowMs)
@@ -127,6 +139,7 @@ internal sealed class Upkeep(CommandEngine engine)
     {
         while (DoSome(job, nowMs))
         {
+            engine.Indexes.Updates.Apply(nowMs);
             now = engine.Server.TimestampNanoseconds;
             if (now >= until)
             {
@@ -160,6 +173,12 @@ internal sealed class Upkeep(CommandEngine engine)
                 return survey.LookAtSome();
             case Job.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
+            case Job.RunQueries:
+                // A query must not meet a document whose key is gone.
+                engine.Indexes.Updates.Apply(nowMs);
+                return engine.Queries.RunSome(nowMs);
+            case Job.MaintainIndexes:
+                return engine.Indexes.Updates.WorkSome(nowMs);
             default:
                 return false;
         }

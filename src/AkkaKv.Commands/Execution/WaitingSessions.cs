@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
@@ -71,6 +72,10 @@ internal sealed class WaitingSessions(CommandEngine engine)
         else if (blocked is BlockedBySuccessor late)
         {
             late.Request.GiveUp();
+        }
+        else if (blocked is BlockedByQuery query)
+        {
+            engine.Queries.Forget(query);
         }
 
         engine.Sessions.Recount(session);

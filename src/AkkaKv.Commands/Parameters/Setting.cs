@@ -125,6 +125,10 @@ public static class Setting
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
 
+    // Search: after how long a query fails (0: never), and the dialect of one that names none.
+    public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Whole(0), 10_000);
+    public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Whole(1, 4), 1);
+
     // Bloom and cuckoo filters: the defaults of new ones, and the number of sub-filters at which a cuckoo filter takes no more items.
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
     public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, FilterLimits.CapacityMax), 100);

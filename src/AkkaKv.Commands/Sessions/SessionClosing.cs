@@ -3,10 +3,10 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>Closes connections from inside the engine. The host then calls <see cref="CommandEngine.Disconnect"/>.</summary>
 public sealed class SessionClosing(CommandEngine engine)
 {
-    /// <summary>The client of <paramref name="session"/> sends no more. If its command waits, that ends with the connection, as in Redis; else it may still read its replies.</summary>
+    /// <summary>The client of <paramref name="session"/> sends no more. If its command waits for others, that ends with the connection, as in Redis; else it may still read its replies.</summary>
     public void HangUp(ClientSession session)
     {
-        if (session.Blocked is not null)
+        if (session.Blocked is not (null or Search.BlockedByQuery))
         {
             Abort(session, "its client has hung up");
         }

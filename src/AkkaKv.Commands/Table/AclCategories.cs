@@ -87,6 +87,9 @@ public enum AclCategories
 
     /// <summary>T-digests.</summary>
     TDigest = 1 << 26,
+
+    /// <summary>Search indexes.</summary>
+    Search = 1 << 27,
 }
 
 /// <summary>The names of categories, without the '@', in Redis's order.</summary>

@@ -26,6 +26,15 @@ public sealed class BuiltInModule
         HasUpperCaseNames = true,
     };
 
+    /// <summary>Search. It has no value type; its indexes are definitions beside the keys.</summary>
+    public static BuiltInModule Search { get; } = new(SearchRows.Rows)
+    {
+        Name = "search",
+        FileNames = ["redisearch.so", "redisearch-oss.so", "libsearch.so"],
+        Options = "handle-io-errors",
+        NewestCommand = "FT._CREATEIFNX",
+    };
+
     /// <summary>The table of modules.</summary>
     public static IReadOnlyList<BuiltInModule> All { get; } =
     [
@@ -45,6 +54,7 @@ public sealed class BuiltInModule
             LoadArguments = [("ERROR_RATE", "bf-error-rate"), ("INITIAL_SIZE", "bf-initial-size"), ("CF_MAX_EXPANSIONS", "cf-max-expansions")],
         },
         VectorSets,
+        Search,
     ];
 
     /// <summary>The name in MODULE LIST.</summary>

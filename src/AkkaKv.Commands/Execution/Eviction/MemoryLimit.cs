@@ -118,6 +118,7 @@ internal sealed class MemoryLimit
         // Expired keys and the leftovers of slot moves are invisible already, so they go before anything that a client could still read.
         for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
         {
+            _engine.Indexes.Updates.Apply(nowMs);
             freed = before - UsedByData;
             isLate = _engine.Server.TimestampNanoseconds - started > limit;
         }
@@ -131,7 +132,7 @@ internal sealed class MemoryLimit
                 return _engine.Slots.Imports.FailForLackOfMemory() ? Evict(nowMs, replyBytes) : EvictionState.Exhausted;
             }
 
-            freed += Evict(victim);
+            freed += Evict(victim, nowMs);
             isLate = keys % KeysBetweenChecks == 0 && _engine.Server.TimestampNanoseconds - started > limit;
         }
 
@@ -146,15 +147,16 @@ internal sealed class MemoryLimit
 
     /// <summary>Removes a key as DEL would, and has that propagated as a command of its own.</summary>
     /// <returns>The bytes that the removal freed; what it made others remember (replicas, listeners) does not count against it.</returns>
-    private long Evict(EvictionCandidate victim)
+    private long Evict(EvictionCandidate victim, long nowMs)
     {
         bool inBackground = _engine.Settings.LazyFreeLazyEviction;
         Database database = _engine.Store[victim.Database];
         long before = UsedByData;
         _engine.LazyFree.Remove(database, victim.Key, inBackground);
-        long freed = before - UsedByData;
         _engine.Statistics.EvictedKeys++;
         _engine.KeyChanges.KeyChanged(by: null, database, victim.Key);
+        _engine.Indexes.Updates.Apply(nowMs);
+        long freed = before - UsedByData;
         if ((_engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.Evicted) != 0)
         {
             _engine.PubSub.PublishKeyspaceEvent(_engine.Settings.NotifyKeyspaceEvents, "evicted"u8, victim.Key, database.Index);

@@ -25,6 +25,11 @@ internal static class DataSetCommands
 
         Database database = context.Database;
         FlushNotice.Give(context, $"FLUSHDB of database {database.Index}", database.Count);
+        if (database.Index == 0)
+        {
+            DropIndexes(context);
+        }
+
         context.Engine.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
         context.Engine.LazyFree.Free(database.ClearDetached(), inBackground);
@@ -41,6 +46,7 @@ internal static class DataSetCommands
         }
 
         FlushNotice.Give(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        DropIndexes(context);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
             context.Engine.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
@@ -83,6 +89,13 @@ internal static class DataSetCommands
 
         context.SignalChanged();
         context.Reply.Ok();
+    }
+
+    /// <summary>As in Redis, the search indexes go with the keys.</summary>
+    private static void DropIndexes(CommandContext context)
+    {
+        context.SignalChanged(context.Engine.Indexes.All.Count);
+        context.Engine.Indexes.DropAll();
     }
 
     private static bool TryReadMode(CommandContext context, out bool inBackground)

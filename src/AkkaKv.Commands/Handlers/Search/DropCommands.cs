@@ -1,0 +1,92 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Search;
+using AkkaKv.Search;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>FT.DROPINDEX, and the older FT.DROP, which deletes the documents unless it is told to keep them.</summary>
+internal static class DropCommands
+{
+    public static void DropIndex(CommandContext context) => Drop(context, deletesDocuments: HasOption(context, "DD"u8));
+
+    public static void Drop(CommandContext context) => Drop(context, deletesDocuments: !HasOption(context, "KEEPDOCS"u8));
+
+    /// <summary>Only a master sends this. It deletes the documents by commands of their own.</summary>
+    public static void DropIfThere(CommandContext context)
+    {
+        if (context.Engine.Indexes.Find(context.Name(1)) is null)
+        {
+            context.Reply.Ok();
+            return;
+        }
+
+        Drop(context, deletesDocuments: false);
+    }
+
+    private static bool HasOption(CommandContext context, ReadOnlySpan<byte> option)
+    {
+        // Some clients send an empty argument in the place of the option.
+        if (context.Args.Count == 2 || (context.Args.Count == 3 && context.Args[2].IsEmpty))
+        {
+            return false;
+        }
+
+        return context.Args.Count == 3 && context.IsWord(2, option) ? true : throw new SearchException("Unknown argument");
+    }
+
+    private static void Drop(CommandContext context, bool deletesDocuments)
+    {
+        CatalogEntry entry = context.FindIndex(1, "Unknown Index name");
+        List<byte[]> keys = [];
+        if (deletesDocuments && !context.IsFromMaster)
+        {
+            IndexAccess.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
+            keys = FindKeys(context, entry);
+        }
+
+        context.Engine.Indexes.Drop(entry);
+
+        // A replica's index may still be building, so it is told which keys go.
+        context.PropagateInstead("FT.DROPINDEX"u8, System.Text.Encoding.Latin1.GetBytes(entry.Definition.Name));
+        Keyspace.Database database = context.Store[0];
+        foreach (byte[] key in keys)
+        {
+            context.Engine.LazyFree.Remove(database, key, inBackground: true);
+            context.SignalModified(database, key);
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key, database);
+            context.PropagateInstead(database, 2);
+            context.PropagateArgument("UNLINK"u8);
+            context.PropagateArgument(key);
+        }
+
+        context.Changed();
+    }
+
+    /// <summary>The keys of this shard that the index has when it is complete. The command is atomic, so this is not done in slices.</summary>
+    private static List<byte[]> FindKeys(CommandContext context, CatalogEntry entry)
+    {
+        while (!entry.IsBuilt)
+        {
+            entry.BuildSome(context.NowMs);
+        }
+
+        var keys = new List<byte[]>();
+        var scope = new QueryScope { NowMs = context.NowMs, Reply = context.Reply, Slots = context.Engine.Cluster is { } cluster ? cluster.Owns : null };
+        using var matcher = new QueryMatcher(entry.Index, new Query(new AllNode(), Nearest: null), scope, Scorer.None);
+        foreach (Step _ in matcher.Run(Add))
+        {
+        }
+
+        return keys;
+
+        bool Add(Match match)
+        {
+            keys.Add(entry.Index.Documents.KeyOf(match.Document).ToArray());
+            return true;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using System.Text;
+using AkkaKv.Commands.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>FT._LIST and FT.INFO.</summary>
+internal static class IndexCommands
+{
+    public static void List(CommandContext context)
+    {
+        IReadOnlyCollection<CatalogEntry> all = context.Engine.Indexes.All;
+        context.Reply.Set(all.Count);
+        foreach (CatalogEntry entry in all)
+        {
+            byte[] name = Encoding.Latin1.GetBytes(entry.Definition.Name);
+            if (name.AsSpan().ContainsAny((byte)'\r', (byte)'\n'))
+            {
+                context.Reply.Bulk(name);
+            }
+            else
+            {
+                context.Reply.SimpleString(name);
+            }
+        }
+    }
+
+    public static void Info(CommandContext context)
+    {
+        CatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
+        context.Engine.Indexes.Updates.Apply(context.NowMs);
+        IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Figures, entry.BuiltShare, new IndexUsage { Queries = entry.Queries });
+    }
+}

@@ -1,0 +1,45 @@
+using System.Text;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Table;
+using AkkaKv.Search;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>What all FT.* handlers share.</summary>
+internal static class SearchCommand
+{
+    /// <summary>Clients compare these texts, and Redis spells them differently from command to command.</summary>
+    public const string UnknownIndex = "Unknown index name";
+
+    /// <summary>A handler whose <see cref="SearchException"/> is its reply. It must throw before it has written or changed anything.</summary>
+    public static CommandHandler Of(CommandHandler handler) => context =>
+    {
+        try
+        {
+            handler(context);
+        }
+        catch (SearchException e)
+        {
+            context.Reply.Error(e.Message);
+        }
+    };
+
+    /// <summary>An argument as a name, with one character for each byte.</summary>
+    public static string Name(this CommandContext context, int position) => Encoding.Latin1.GetString(context.Args[position]);
+
+    /// <summary>The index that an argument names, if the user may read its keys.</summary>
+    public static CatalogEntry FindIndex(this CommandContext context, int position, string unknown)
+    {
+        CatalogEntry entry = context.Engine.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
+        IndexAccess.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
+        return entry;
+    }
+
+    /// <summary>A definition has changed, or was as the command wants it. Either way replicas and files get the command as it came.</summary>
+    public static void Changed(this CommandContext context)
+    {
+        context.SignalChanged();
+        context.Reply.Ok();
+    }
+}

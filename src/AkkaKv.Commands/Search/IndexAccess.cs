@@ -1,0 +1,59 @@
+using System.Text;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Commands.Text;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>Search commands name no keys, so a user may use an index only with the right to every key that it could have.</summary>
+internal static class IndexAccess
+{
+    /// <summary>Throws unless one selector of the session's user allows the command, database 0, and all keys with the index's prefixes.</summary>
+    public static void Require(ClientSession session, CommandRow row, IndexDefinition index, KeyPermissions needed)
+    {
+        if (session.Account is not { MayEverything: false } user || session.Kind == SessionKind.Master)
+        {
+            return;
+        }
+
+        if (!user.Selectors.Prepend(user.Root).Any(selector => Allows(selector, row, index, needed)))
+        {
+            throw new SearchException("NOPERM User does not have the required permissions to query the index");
+        }
+    }
+
+    private static bool Allows(AclSelector selector, CommandRow row, IndexDefinition index, KeyPermissions needed) =>
+        (selector.Commands.Contains(row) || selector.Commands.FirstArguments(row).Count > 0)
+        && (selector.Databases?.Contains(0) ?? true)
+        && (selector.AllKeys || index.Prefixes.All(prefix => selector.Keys.Exists(keys => keys.Permissions.HasFlag(needed) && Covers(keys.Pattern, prefix))));
+
+    /// <summary>A pattern that ends in a wildcard and matches a prefix matches whatever follows.</summary>
+    private static bool Covers(byte[] pattern, string prefix) =>
+        pattern is [.., (byte)'*']
+        && GlobPattern.IsMatch(pattern, Encoding.Latin1.GetBytes(prefix))
+        && EndsInWildcard(pattern);
+
+    /// <summary>Whether the last star is neither escaped nor in brackets.</summary>
+    private static bool EndsInWildcard(byte[] pattern)
+    {
+        bool isInSet = false;
+        int position = 0;
+        for (; position < pattern.Length - 1; position++)
+        {
+            switch (pattern[position])
+            {
+                case (byte)'\\':
+                    position++;
+                    break;
+                case (byte)'[' or (byte)']':
+                    isInSet = pattern[position] == '[';
+                    break;
+            }
+        }
+
+        return position == pattern.Length - 1 && !isInSet;
+    }
+}

@@ -1,0 +1,209 @@
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>The search indexes of a server, by their names and aliases. Changes that are refused throw a <see cref="SearchException"/>.</summary>
+public sealed class IndexCatalog : IDisposable
+{
+    /// <summary>The most indexes of a server, and the most aliases.</summary>
+    public const int CountMax = 10_000;
+
+    private readonly CommandEngine _engine;
+    private readonly SortedDictionary<string, CatalogEntry> _byName = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, CatalogEntry> _byAlias = new(StringComparer.Ordinal);
+
+    internal IndexCatalog(CommandEngine engine, ulong randomSeed)
+    {
+        _engine = engine;
+        Updates = new IndexUpdates(engine);
+    }
+
+    /// <summary>The indexes, in the order of their names.</summary>
+    public IReadOnlyCollection<CatalogEntry> All => _byName.Values;
+
+    /// <summary>For an engine that only replays a file: its indexes stay empty, because the engine that adopts the data builds its own.</summary>
+    public bool KeepsOnlyDefinitions { get; set; }
+
+    internal IndexUpdates Updates { get; }
+
+    /// <summary>The index with this name or alias, or null.</summary>
+    public CatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
+
+    /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They are without SKIPINITIALSCAN, since whoever gets them has to index every key.</summary>
+    public IReadOnlyList<byte[][]> GetDefinitionRequests() =>
+    [
+        .. _byName.Values.Select(entry => DefinitionWriter.ToArguments(entry.Definition with { SkipsInitialScan = false })),
+        .. _byAlias.Select(alias => new[] { "FT.ALIASADD", alias.Key, alias.Value.Definition.Name }.Select(Encoding.Latin1.GetBytes).ToArray()),
+    ];
+
+    /// <summary>Makes the indexes those of <see cref="GetDefinitionRequests"/> of another server or a file. One whose definition stays the same is kept as it is.</summary>
+    /// <returns>For each request that was left out, the index's name and why.</returns>
+    public IReadOnlyList<string> ReplaceDefinitions(IReadOnlyList<byte[][]> requests)
+    {
+        var problems = new List<string>();
+        var kept = new HashSet<CatalogEntry>();
+        _byAlias.Clear();
+        ILookup<bool, byte[][]> byIsAlias = requests.ToLookup(request => request is [var name, _, _] && Ascii.EqualsIgnoreCase(name, "FT.ALIASADD"u8));
+        var missing = new List<IndexDefinition>();
+        foreach (byte[][] request in byIsAlias[false])
+        {
+            Try(request.ElementAtOrDefault(1), () =>
+            {
+                IndexDefinition definition = DefinitionParser.Parse(new OwnedArguments(request).View) with { SkipsInitialScan = false };
+                if (Find(definition.Name) is { } present && AreEqual(present.Definition, definition))
+                {
+                    kept.Add(present);
+                }
+                else
+                {
+                    missing.Add(definition);
+                }
+            });
+        }
+
+        _byName.Values.Except(kept).ToList().ForEach(Drop);
+        missing.ForEach(definition => Try(Encoding.Latin1.GetBytes(definition.Name), () => Create(definition)));
+        foreach (byte[][] request in byIsAlias[true])
+        {
+            Try(request[1], () => SetAlias(Encoding.Latin1.GetString(request[1]), Encoding.Latin1.GetString(request[2])));
+        }
+
+        return problems;
+
+        void Try(byte[]? name, Action change)
+        {
+            try
+            {
+                change();
+            }
+            catch (SearchException e)
+            {
+                problems.Add($"{Encoding.Latin1.GetString(name ?? [])}: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Frees the indexes.</summary>
+    public void Dispose() => DropAll();
+
+    /// <summary>Whether two definitions index the same keys in the same way.</summary>
+    internal static bool AreEqual(IndexDefinition left, IndexDefinition right) =>
+        DefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
+            .SequenceEqual(DefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), Execution.ByteKeyComparer.Instance);
+
+    internal bool HasAlias(string alias) => _byAlias.ContainsKey(alias);
+
+    internal CatalogEntry Create(IndexDefinition definition)
+    {
+        if (Find(definition.Name) is not null)
+        {
+            throw new SearchException("Index already exists");
+        }
+
+        if (_byName.Count >= CountMax)
+        {
+            throw new SearchException($"Maximum number of indexes ({CountMax}) reached");
+        }
+
+        var entry = new CatalogEntry(definition, _engine.Store);
+        _byName.Add(definition.Name, entry);
+        if (!KeepsOnlyDefinitions)
+        {
+            Updates.Watch(entry);
+        }
+
+        if (!definition.SkipsInitialScan)
+        {
+            Scan(entry);
+        }
+
+        return entry;
+    }
+
+    /// <summary>Builds an index anew, with a definition that has the same prefixes and at least the same fields. Its running queries start again.</summary>
+    internal void Rebuild(CatalogEntry entry, IndexDefinition definition)
+    {
+        _engine.Queries.Restart(entry);
+        entry.Replace(definition);
+        Scan(entry);
+    }
+
+    /// <summary>All keys of a database are about to be exchanged or removed.</summary>
+    internal void AllKeysChanged(Database database)
+    {
+        if (database.Index != 0)
+        {
+            return;
+        }
+
+        foreach (CatalogEntry entry in _byName.Values)
+        {
+            Rebuild(entry, entry.Definition);
+        }
+    }
+
+    internal void Drop(CatalogEntry entry)
+    {
+        _engine.Queries.Restart(entry);
+        _byName.Remove(entry.Definition.Name);
+        _byAlias.Where(alias => alias.Value == entry).ToList().ForEach(alias => _byAlias.Remove(alias.Key));
+        Updates.Unwatch(entry);
+        entry.Drop();
+    }
+
+    internal void DropAll()
+    {
+        _byAlias.Clear();
+        _byName.Values.ToList().ForEach(Drop);
+    }
+
+    /// <summary>Adds an alias, or points it at another index.</summary>
+    internal void SetAlias(string alias, string indexName)
+    {
+        CatalogEntry entry = _byName.GetValueOrDefault(indexName) ?? throw new SearchException("Unknown index name (or name is an alias itself)");
+        if (_byName.ContainsKey(alias))
+        {
+            throw new SearchException("Alias conflicts with an existing index name");
+        }
+
+        if (_byAlias.Count >= CountMax && !HasAlias(alias))
+        {
+            throw new SearchException($"Maximum number of aliases ({CountMax}) reached");
+        }
+
+        _byAlias[alias] = entry;
+    }
+
+    internal bool RemoveAlias(string alias) => _byAlias.Remove(alias);
+
+    /// <summary>Several times a second: closes idle cursors, gives memory back, and takes up work that had to rest.</summary>
+    internal void Cron(long nowMs)
+    {
+        if (_byName.Count == 0)
+        {
+            return;
+        }
+
+        foreach (CatalogEntry entry in _byName.Values)
+        {
+            entry.Index.ReleaseSomeIdleMemory();
+            if (!entry.IsBuilt || entry.HasGraph)
+            {
+                Updates.Schedule(entry);
+            }
+        }
+    }
+
+    private void Scan(CatalogEntry entry)
+    {
+        if (!KeepsOnlyDefinitions)
+        {
+            entry.BeginScan();
+            Updates.Schedule(entry);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>Keeps the indexes up to date: takes changed keys to the indexes that cover them, and does the indexes' background work.</summary>
+internal sealed class IndexUpdates(CommandEngine engine)
+{
+    private readonly Dictionary<byte[], List<CatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);
+
+    // How many prefixes have each length. A key costs one lookup for each length, however many indexes there are.
+    private readonly SortedList<int, int> _prefixLengths = [];
+    private readonly KeyQueue _changed = new();
+    private readonly Queue<CatalogEntry> _withWork = new();
+
+    /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>
+    public bool HasChanges { get; private set; }
+
+    /// <summary>Whether any index follows the keys.</summary>
+    public bool IsWatching { get; private set; }
+
+    public void Watch(CatalogEntry entry)
+    {
+        foreach (byte[] prefix in PrefixesOf(entry))
+        {
+            _byPrefix.TryAdd(prefix, []);
+            _byPrefix[prefix].Add(entry);
+            _prefixLengths[prefix.Length] = _prefixLengths.GetValueOrDefault(prefix.Length) + 1;
+        }
+
+        IsWatching = true;
+    }
+
+    public void Unwatch(CatalogEntry entry)
+    {
+        foreach (byte[] prefix in PrefixesOf(entry))
+        {
+            if (!_byPrefix.TryGetValue(prefix, out List<CatalogEntry>? entries) || !entries.Remove(entry))
+            {
+                continue;
+            }
+
+            if (entries.Count == 0)
+            {
+                _byPrefix.Remove(prefix);
+            }
+
+            if (--_prefixLengths[prefix.Length] == 0)
+            {
+                _prefixLengths.Remove(prefix.Length);
+            }
+        }
+
+        IsWatching = _byPrefix.Count > 0;
+    }
+
+    /// <summary>A key of database 0 has changed. A handler may say so before it is done with the value, so the key is read later.</summary>
+    public void Note(ReadOnlySpan<byte> key)
+    {
+        _changed.Add(key);
+        HasChanges = true;
+    }
+
+    /// <summary>Indexes the changed keys. No handler may be in the middle of a change.</summary>
+    public void Apply(long nowMs)
+    {
+        if (!HasChanges)
+        {
+            return;
+        }
+
+        var byPrefix = _byPrefix.GetAlternateLookup<ReadOnlySpan<byte>>();
+        for (; !_changed.IsEmpty; _changed.RemoveFirst())
+        {
+            ReadOnlySpan<byte> key = _changed.First;
+            for (int i = 0; i < _prefixLengths.Count && _prefixLengths.GetKeyAtIndex(i) <= key.Length; i++)
+            {
+                if (byPrefix.TryGetValue(key[.._prefixLengths.GetKeyAtIndex(i)], out List<CatalogEntry>? entries))
+                {
+                    foreach (CatalogEntry entry in entries)
+                    {
+                        Refresh(entry, key, nowMs);
+                    }
+                }
+            }
+        }
+
+        HasChanges = false;
+    }
+
+    /// <summary>The index may have something to do in the background.</summary>
+    public void Schedule(CatalogEntry entry)
+    {
+        if (!entry.IsQueued)
+        {
+            entry.IsQueued = true;
+            _withWork.Enqueue(entry);
+        }
+
+        // Only these two must keep pace with the requests. The rest can wait for the cron.
+        if (!entry.IsBuilt || entry.HasGraph)
+        {
+            engine.Upkeep.Wake();
+        }
+    }
+
+    /// <summary>One step of one index's background work; false if there is none.</summary>
+    public bool WorkSome(long nowMs)
+    {
+        if (!_withWork.TryDequeue(out CatalogEntry? entry))
+        {
+            return false;
+        }
+
+        entry.IsQueued = !entry.IsDropped && TryWork(entry, nowMs);
+        if (entry.IsQueued)
+        {
+            _withWork.Enqueue(entry);
+        }
+
+        return true;
+    }
+
+    private static IEnumerable<byte[]> PrefixesOf(CatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
+
+    /// <summary>Whether more is to be done now. Without memory the work rests until the cron schedules it again.</summary>
+    private static bool TryWork(CatalogEntry entry, long nowMs)
+    {
+        try
+        {
+            if (entry.IsBuilt)
+            {
+                return entry.Index.MaintainSome();
+            }
+
+            entry.BuildSome(nowMs);
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The write has happened and must be answered and propagated, whatever becomes of the index.</summary>
+    private void Refresh(CatalogEntry entry, ReadOnlySpan<byte> key, long nowMs)
+    {
+        try
+        {
+            entry.Index.Refresh(key, nowMs);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Queries wait for the scan, so none of them misses the key.
+            entry.BeginScan();
+        }
+        catch (Exception e)
+        {
+            engine.Server.Log(3, $"Updating the search index '{entry.Definition.Name}' failed inside the server, so the index is built again. Please report this: {e}");
+            engine.Indexes.Rebuild(entry, entry.Definition);
+        }
+
+        Schedule(entry);
+    }
+}

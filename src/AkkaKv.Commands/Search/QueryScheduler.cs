@@ -1,0 +1,169 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Statistics;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of <see cref="Execution.Upkeep"/>.</summary>
+internal sealed class QueryScheduler(CommandEngine engine)
+{
+    /// <summary>So many queries run in turns. More of them wait without having started, so that their memory does not add up.</summary>
+    public const int RunningMax = 32;
+
+    private const long FirstSliceNanoseconds = 500_000;
+    private const long NanosecondsPerMs = 1_000_000;
+
+    private readonly LinkedList<ClientSession> _running = [];
+    private readonly LinkedList<ClientSession> _queued = [];
+    private bool _hasFinished;
+
+    /// <summary>Answers the running command by a query's steps, now or later. In a transaction or a script nothing else may run, so there it takes all steps at once.</summary>
+    /// <param name="context">The command.</param>
+    /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
+    /// <param name="timeoutMs">0 for no limit; null for the server's setting.</param>
+    /// <param name="steps">The work. It must not use <paramref name="context"/>, which belongs to other commands by then.</param>
+    public void Run(CommandContext context, CatalogEntry? entry, long? timeoutMs, QuerySteps steps)
+    {
+        engine.Indexes.Updates.Apply(context.NowMs);
+        long now = engine.Server.TimestampNanoseconds;
+        long limitMs = timeoutMs ?? engine.Settings.Get(Setting.SearchTimeoutMs);
+        var query = new RunningQuery(entry, steps, context.Reply)
+        {
+            DeadlineNanoseconds = limitMs is <= 0 or > int.MaxValue ? long.MaxValue : now + (limitMs * NanosecondsPerMs),
+        };
+        bool isFull = context.MayWait && _running.Count >= RunningMax;
+        for (long until = context.MayWait ? now + FirstSliceNanoseconds : long.MaxValue; now < until; now = engine.Server.TimestampNanoseconds)
+        {
+            if (now >= query.DeadlineNanoseconds)
+            {
+                query.TimeOut();
+                return;
+            }
+
+            if (query.Advance(context.NowMs))
+            {
+                return;
+            }
+        }
+
+        // A short query has had its chance, so long ones cannot keep it waiting.
+        if (isFull)
+        {
+            query.Reset();
+        }
+
+        engine.Block(context.Session, new BlockedByQuery(query, context.Row, new OwnedArguments(context.Args))
+        {
+            DeadlineMs = long.MaxValue,
+            Turn = (isFull ? _queued : _running).AddLast(context.Session),
+        });
+        engine.Upkeep.Wake();
+        engine.Housekeeping.RequestTurn();
+    }
+
+    /// <summary>One step of one query; false if there is none.</summary>
+    public bool RunSome(long nowMs)
+    {
+        if (_running.First is not { } turn)
+        {
+            return false;
+        }
+
+        _running.Remove(turn);
+        _running.AddLast(turn);
+        Advance(turn.Value, nowMs);
+        return true;
+    }
+
+    /// <summary>Ends the queries whose time is over before they have started.</summary>
+    public void Cron(long nowMs)
+    {
+        for (LinkedListNode<ClientSession>? turn = _queued.First, next; turn is not null; turn = next)
+        {
+            next = turn.Next;
+            if (engine.Server.TimestampNanoseconds >= QueryOf(turn.Value).DeadlineNanoseconds)
+            {
+                Advance(turn.Value, nowMs);
+            }
+        }
+    }
+
+    /// <summary>Whether a query has got its reply since the last call.</summary>
+    public bool TakeHasFinished()
+    {
+        bool hasFinished = _hasFinished;
+        _hasFinished = false;
+        return hasFinished;
+    }
+
+    /// <summary>An index is about to be freed. Its queries let go of it, and start again on what takes its place.</summary>
+    public void Restart(CatalogEntry entry)
+    {
+        foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))
+        {
+            query.Reset();
+        }
+    }
+
+    /// <summary>The session waits no longer, with or without a reply.</summary>
+    public void Forget(BlockedByQuery blocked)
+    {
+        blocked.Query.Reset();
+        blocked.Turn!.List!.Remove(blocked.Turn);
+        if (_running.Count < RunningMax && _queued.First is { } next)
+        {
+            _queued.Remove(next);
+            _running.AddLast(next);
+        }
+    }
+
+    private static RunningQuery QueryOf(ClientSession session) => ((BlockedByQuery)session.Blocked!).Query;
+
+    private void Advance(ClientSession session, long nowMs)
+    {
+        var blocked = (BlockedByQuery)session.Blocked!;
+        (long replied, int errors) = (session.Output.Length, session.Reply.ErrorCount);
+        long started = engine.Server.TimestampNanoseconds;
+        bool isAnswered = true;
+        try
+        {
+            if (started >= blocked.Query.DeadlineNanoseconds)
+            {
+                blocked.Query.TimeOut();
+            }
+            else
+            {
+                isAnswered = blocked.Query.Advance(nowMs);
+            }
+        }
+        catch (Exception e)
+        {
+            // A defect in one query must not cost the client in whose turn it runs.
+            engine.Server.Log(3, $"A query failed inside the server; its client is disconnected: {e}");
+            engine.Closing.Abort(session, "a defect inside the server");
+            engine.Waiting.Remove(session);
+            return;
+        }
+
+        blocked.Nanoseconds += engine.Server.TimestampNanoseconds - started;
+        if (isAnswered)
+        {
+            Finish(session, blocked, session.Output.Length - replied, failed: session.Reply.ErrorCount > errors, nowMs);
+        }
+    }
+
+    private void Finish(ClientSession session, BlockedByQuery blocked, long replyBytes, bool failed, long nowMs)
+    {
+        if (failed)
+        {
+            engine.Statistics.RecordError(session.Reply.LastErrorCode);
+        }
+
+        Arguments request = blocked.Request.View;
+        session.Traffic.ReplyBytes += replyBytes;
+        engine.Calls.Ran(session, blocked.Row, request, new CallCost(blocked.Nanoseconds, CallCost.SizeOf(request), replyBytes), failed, nowMs);
+        engine.Unblock(session);
+        _hasFinished = true;
+    }
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>The steps of a query. They are asked for when its index is complete, and again if the index is replaced meanwhile.</summary>
+/// <param name="reply">Where the reply goes; it is empty at each start.</param>
+/// <param name="nowMs">Unix milliseconds.</param>
+internal delegate IEnumerable<Step> QuerySteps(ReplyWriter reply, long nowMs);
+
+/// <summary>One query on its way: it waits for its index, takes its steps, and keeps its reply until it is complete.</summary>
+/// <param name="entry">The index that it reads; null if it reads none.</param>
+/// <param name="steps">Its work.</param>
+/// <param name="client">The client's reply.</param>
+internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyWriter client)
+{
+    private const string TimeoutError = "Timeout limit was reached";
+
+    private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
+    private IEnumerator<Step>? _steps;
+
+    public CatalogEntry? Entry => entry;
+
+    /// <summary>When it fails, by the monotonic clock.</summary>
+    public required long DeadlineNanoseconds { get; init; }
+
+    /// <summary>Takes one step. True if the client has its reply now, which may be an error.</summary>
+    public bool Advance(long nowMs)
+    {
+        try
+        {
+            if (TakeStep(nowMs))
+            {
+                return false;
+            }
+
+            if (!client.Muted)
+            {
+                _reply.Output.MoveTo(client.Output);
+            }
+
+            Reset();
+        }
+        catch (SearchException e)
+        {
+            Fail(e.Message);
+        }
+        catch (OutOfMemoryException)
+        {
+            Fail(System.Text.Encoding.Latin1.GetString(Execution.ErrorText.NoMemory));
+        }
+        catch
+        {
+            Reset();
+            throw;
+        }
+
+        return true;
+    }
+
+    public void TimeOut() => Fail(entry is { IsBuilt: false }
+        ? string.Create(CultureInfo.InvariantCulture, $"{TimeoutError}: the index is still being built ({(int)(entry.BuiltShare * 100)} % done)")
+        : TimeoutError);
+
+    /// <summary>Frees what the steps hold. A further step starts from the beginning.</summary>
+    public void Reset()
+    {
+        _steps?.Dispose();
+        _steps = null;
+        _reply.Output.Clear();
+    }
+
+    private bool TakeStep(long nowMs)
+    {
+        if (entry is { IsDropped: true })
+        {
+            throw new SearchException("The index was dropped before the query could be executed");
+        }
+
+        // An index that lacks keys would give a partial result, so the query's time goes into the build.
+        if (entry is { IsBuilt: false })
+        {
+            Reset();
+            entry.BuildSome(nowMs);
+            return true;
+        }
+
+        _steps ??= steps(_reply, nowMs).GetEnumerator();
+        return _steps.MoveNext();
+    }
+
+    private void Fail(string error)
+    {
+        Reset();
+        client.Error(error);
+    }
+}

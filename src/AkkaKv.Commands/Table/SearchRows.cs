@@ -1,0 +1,146 @@
+using AkkaKv.Commands.Handlers.Search;
+using static AkkaKv.Commands.Table.CommandFlags;
+
+namespace AkkaKv.Commands.Table;
+
+/// <summary>The commands on search indexes.</summary>
+internal static class SearchRows
+{
+    public static readonly CommandRow[] Rows =
+    [
+        new("ft._list", 1, "2.0.0", ReadOnly, SearchCommand.Of(IndexCommands.List))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.AnyShard,
+            Summary = "Returns the names of all indexes.",
+            Complexity = "O(N)",
+        },
+        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.AddAlias))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "Gives an index another name.",
+            Syntax = "alias index",
+            Complexity = "O(1)",
+        },
+        new("ft.aliasdel", 2, "1.0.0", Write, SearchCommand.Of(DefinitionCommands.DeleteAlias))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "Removes an alias.",
+            Syntax = "alias",
+            Complexity = "O(1)",
+        },
+        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.UpdateAlias))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "Adds an alias, or points it at another index.",
+            Syntax = "alias index",
+            Complexity = "O(1)",
+        },
+        new("ft.alter", -5, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.Alter))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "Adds fields to an index, and builds it again.",
+            Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
+            Complexity = "O(N) in the background, for N keys",
+        },
+        new("ft.create", -4, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.Create))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "Creates an index of hashes or JSON documents.",
+            Syntax = "index [option+] schema!SCHEMA field+",
+            Complexity = "O(N) in the background, for N keys",
+        },
+        new("ft.drop", -2, "1.0.0", Write, SearchCommand.Of(DropCommands.Drop))
+        {
+            Categories = AclCategories.Search | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
+            Summary = "Removes an index and its documents.",
+            Syntax = "index [keepdocs!KEEPDOCS]",
+            Complexity = "O(N) for N documents",
+            Deprecated = ("2.0.0", "FT.DROPINDEX"),
+        },
+        new("ft.dropindex", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIndex))
+        {
+            Categories = AclCategories.Search | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
+            Summary = "Removes an index, and with DD its documents.",
+            Syntax = "index [dd!DD]",
+            Complexity = "O(1), or O(N) with DD",
+        },
+        new("ft.info", 2, "1.0.0", ReadOnly, SearchCommand.Of(IndexCommands.Info))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.AnyShard,
+            Summary = "Returns the definition, size and progress of an index.",
+            Syntax = "index",
+            Complexity = "O(1)",
+        },
+        new("ft.search", -3, "1.0.0", ReadOnly, SearchCommand.Of(QueryCommands.Search))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.AnyShard,
+            Summary = "Returns the documents that match a query.",
+            Syntax = "index query [option+]",
+            Complexity = "O(N) for N matching documents",
+        },
+        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.UpdateAlias))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "FT.ALIASADD, as Redis replicates it.",
+            Syntax = "alias index",
+            Complexity = "O(1)",
+            IsInternal = true,
+        },
+        new("ft._aliasdelifx", 2, "2.0.0", Write, SearchCommand.Of(DefinitionCommands.DeleteAliasIfThere))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "FT.ALIASDEL, as Redis replicates it.",
+            Syntax = "alias",
+            Complexity = "O(1)",
+            IsInternal = true,
+        },
+        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.AlterIfMissing))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "FT.ALTER, as Redis replicates it.",
+            Syntax = "index schema!SCHEMA add!ADD field+",
+            Complexity = "O(N) in the background, for N keys",
+            IsInternal = true,
+        },
+        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.CreateIfMissing))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.ChangeAll,
+            Summary = "FT.CREATE, as Redis replicates it.",
+            Syntax = "index [option+] schema!SCHEMA field+",
+            Complexity = "O(N) in the background, for N keys",
+            IsInternal = true,
+        },
+        new("ft._dropifx", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIfThere))
+        {
+            Categories = AclCategories.Search | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
+            Summary = "FT.DROP, as Redis replicates it.",
+            Syntax = "index [option+]",
+            Complexity = "O(1)",
+            IsInternal = true,
+        },
+        new("ft._dropindexifx", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIfThere))
+        {
+            Categories = AclCategories.Search | AclCategories.Dangerous,
+            Routing = Route.ChangeAll,
+            Summary = "FT.DROPINDEX, as Redis replicates it.",
+            Syntax = "index [option+]",
+            Complexity = "O(1)",
+            IsInternal = true,
+        },
+    ];
+}
