@@ -46,7 +46,7 @@ internal sealed unsafe class GraphWalk
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
-    /// <param name="start">A node that has the layer: the entry, or one near the query.</param>
+    /// <param name="start">A node that has the layer: the entry, or one near the query. Null in an empty graph.</param>
     /// <param name="layer">The layer. Only in layer 0 may the graph change during the walk.</param>
     /// <param name="ef">How many nodes to keep.</param>
     /// <param name="radius">Nodes within this distance are all followed and given a label, and do not count among the found ones.</param>
@@ -54,7 +54,13 @@ internal sealed unsafe class GraphWalk
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
         (_layer, _ef, _radius, _effort) = (layer, ef, Candidate.Of(radius, int.MaxValue), effort);
-        (_isDescending, _upperLayer, _nearest) = (true, start->Level, Candidate.Of(float.PositiveInfinity, start->Id));
+        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax, Candidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
+        Clear();
+    }
+
+    /// <summary>Forgets what the walk has found.</summary>
+    public void Clear()
+    {
         Comparisons = _open.Count = _found.Count = 0;
         _visited.Clear();
     }

@@ -63,7 +63,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             var ef = Math.Max(count, _index.EfOf(request));
             foreach (var step in SearchGraph(ef))
                 yield return step;
-            if (_hits.IsFull && !query.HasGivenUp(memory.Walk, ef))
+            if (_hits.IsFull && memory.Walk.FoundCount == ef)
                 yield break;
             memory.Seen.Clear();
         }
@@ -89,7 +89,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         var walk = _memory.Walk;
         foreach (var step in query.Walk(walk, ef, float.NegativeInfinity, this))
             yield return step;
-        for (var position = 0; position < walk.FoundCount && !query.HasGivenUp(walk, ef); position++)
+        for (var position = 0; position < walk.FoundCount; position++)
         {
             // The graph's distances have 32 bits, and the vector may have changed.
             var found = walk.FoundAt(position);

@@ -33,7 +33,7 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
 
             foreach (var step in query.Walk(memory.Walk, Ef, reach, this).TakeWhile(_ => !_isStopped))
                 yield return step;
-            if (!query.HasGivenUp(memory.Walk, Ef))
+            if (memory.Walk.FoundCount == Ef)
                 yield break;
         }
 

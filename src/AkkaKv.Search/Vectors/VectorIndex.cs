@@ -86,9 +86,6 @@ internal sealed unsafe class VectorIndex
     {
         ArgumentOutOfRangeException.ThrowIfNegative(document);
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Field.VectorBytes);
-        _byDocument.Reserve(document);
-        if (HasGraph)
-            _backlog.Reserve(_backlog.Count);
         var node = Editor.Allocate(HasGraph ? GraphEditor.LevelOf(Mix(document)) : 0);
         VectorBytes.Store(Field, vector, Graph->VectorOf(node));
         var old = _byDocument[document];
@@ -98,19 +95,27 @@ internal sealed unsafe class VectorIndex
             return;
         }
 
+        // A vector with a NaN or an infinite component is infinitely far from all others. As a part of the graph it would lead nowhere.
+        var needsLinks = HasGraph && float.IsFinite(Graph->Distance(node, node));
+        try
+        {
+            _byDocument.Reserve(document);
+            if (needsLinks)
+                _backlog.Reserve(_backlog.Count);
+        }
+        catch (OutOfMemoryException)
+        {
+            Editor.Free(node);
+            throw;
+        }
+
         node->Owner = (byte*)document;
-        node->Id = -1;
+        node->Id = needsLinks ? _backlog.Count : -1;
         _byDocument.Put(document, node);
         DocumentLimit = Math.Max(DocumentLimit, document + 1);
         Changes++;
-
-        // A vector with a NaN or an infinite component is infinitely far from all others. As a part of the graph it would lead nowhere.
-        if (HasGraph && float.IsFinite(Graph->Distance(node, node)))
-        {
-            node->Id = _backlog.Count;
+        if (needsLinks)
             _backlog.Put(node->Id, node);
-        }
-
         if (old != null)
             Retire(old);
     }

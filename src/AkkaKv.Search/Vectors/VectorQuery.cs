@@ -47,26 +47,25 @@ internal sealed unsafe class VectorQuery
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
     /// <summary>
-    /// Walks through the graph, and stops early if that turns out to be no cheaper than comparing with all documents: see <see cref="HasGivenUp"/>.
+    /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough of
+    /// them, or the walk has given up because few nodes pass its filter or many are in its range.
     /// </summary>
     public IEnumerable<Step> Walk(GraphWalk walk, int ef, float radius, INodeLabels labels)
     {
-        if (!TryBegin(walk, ef, radius))
-            yield break;
-        while (!Advance(walk, labels) && !HasGivenUp(walk, ef))
+        const long comparisonsPerKeptNodeMax = 32;
+        for (Begin(walk, ef, radius); !Advance(walk, labels);)
+        {
+            if (walk.Comparisons > (Index.Count / 4) + (comparisonsPerKeptNodeMax * ef))
+            {
+                walk.Clear();
+                yield break;
+            }
+
             yield return default;
+        }
     }
 
-    /// <summary>Whether a walk has met so many nodes, because few pass its filter or many are in its range, that all documents must be compared.</summary>
-    public bool HasGivenUp(GraphWalk walk, int ef) => Index.GraphCount == 0 || walk.Comparisons > (Index.Count / 4) + (32L * ef);
-
-    private bool TryBegin(GraphWalk walk, int ef, float radius)
-    {
-        if (Index.GraphCount == 0)
-            return false;
-        walk.Begin(Index.Graph->Entry == null ? Index.Graph->Nodes[0] : Index.Graph->Entry, layer: 0, ef, radius);
-        return true;
-    }
+    private void Begin(GraphWalk walk, int ef, float radius) => walk.Begin(Index.Graph->Entry, layer: 0, ef, radius);
 
     private bool Advance(GraphWalk walk, INodeLabels labels)
     {
