@@ -14,7 +14,7 @@ internal static unsafe class Distances
     private const float Farthest = 2;
 
     /// <summary>The distance of two vectors with their <see cref="VectorScale.Range"/>. It is symmetric, and never NaN.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static float Between(VectorFormat format, byte* left, float leftRange, byte* right, float rightRange)
     {
         float distance;

@@ -95,6 +95,8 @@ internal sealed unsafe class GraphSearch
             for (var index = 0; index < freshCount; index++)
             {
                 var node = nodes[fresh[index]];
+                if (index + 1 < freshCount)
+                    NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
                 var candidate = Candidate.Of(graph->Distance(query, node), fresh[index]);
                 if (!IsNearEnough(candidate, ef))
                     continue;

@@ -91,6 +91,8 @@ internal sealed unsafe class GraphWalk
             for (var index = 0; index < freshCount; index++)
             {
                 var node = nodes[fresh[index]];
+                if (index + 1 < freshCount)
+                    NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
                 var distance = graph->Distance(query, node);
                 var candidate = Candidate.Of(distance, fresh[index]);
                 if (!IsNearEnough(candidate))

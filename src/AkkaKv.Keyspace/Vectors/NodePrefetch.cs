@@ -8,12 +8,19 @@ internal static unsafe class NodePrefetch
 {
     private const int CacheLine = 64;
 
-    // The processor fetches the rest of a longer vector by itself, once it is read in order.
     private const int StartBytesMax = 4 * CacheLine;
+
+    // The processor fetches the rest of a longer vector by itself, once it is read in order.
+    private const int BytesMax = 16 * CacheLine;
 
     /// <summary>The head and the beginning of the vector.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Start(GraphNode* node, int vectorBytes) => Fetch((byte*)node, Math.Min(sizeof(GraphNode) + vectorBytes, StartBytesMax));
+
+    /// <summary>What follows the <see cref="Start"/>, for the node that is compared next. For all of a node's neighbours it would be more than the processor can wait for.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Rest(GraphNode* node, int vectorBytes) =>
+        Fetch((byte*)node + StartBytesMax + CacheLine, Math.Min(sizeof(GraphNode) + vectorBytes, BytesMax) - StartBytesMax - CacheLine);
 
     /// <summary>The first links of layer 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
