@@ -46,6 +46,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether every slot belongs to this node's shard.</summary>
     internal bool OwnsAll { get; private set; }
 
+    /// <summary>The map by which <see cref="Owns"/> answers; null: none is known.</summary>
+    internal SlotMap? NewestMap => _rights.Map;
+
     /// <summary>Whether a shard that has slots has no master that the sentinels hear.</summary>
     public bool HasGap { get; private set; }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Commands.Search.Shards;
 using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
@@ -11,63 +12,63 @@ internal static class SearchRows
         new("ft._list", 1, "2.0.0", ReadOnly, SearchCommand.Of(IndexCommands.List))
         {
             Categories = AclCategories.Search,
-            Routing = Route.AnyShard,
+            Routing = Route.Owners(MergeBy.CommonElements),
             Summary = "Returns the names of all indexes.",
             Complexity = "O(N)",
         },
-        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.AddAlias))
+        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.AddAlias, ShardDefinitions.HasAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Gives an index another name.",
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.aliasdel", 2, "1.0.0", Write, SearchCommand.Of(DefinitionCommands.DeleteAlias))
+        new("ft.aliasdel", 2, "1.0.0", Write, ShardDefinitions.Of(DefinitionCommands.DeleteAlias, ShardDefinitions.LacksAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Removes an alias.",
             Syntax = "alias",
             Complexity = "O(1)",
         },
-        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.UpdateAlias))
+        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Adds an alias, or points it at another index.",
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.alter", -5, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.Alter))
+        new("ft.alter", -5, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.Alter, ShardDefinitions.HasFields))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Adds fields to an index, and builds it again.",
             Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
         },
-        new("ft.create", -4, "1.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.Create))
+        new("ft.create", -4, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.Create, ShardDefinitions.HasIndex))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Creates an index of hashes or JSON documents.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
         },
-        new("ft.drop", -2, "1.0.0", Write, SearchCommand.Of(DropCommands.Drop))
+        new("ft.drop", -2, "1.0.0", Write, ShardDefinitions.Of(DropCommands.Drop, ShardDefinitions.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Removes an index and its documents.",
             Syntax = "index [keepdocs!KEEPDOCS]",
             Complexity = "O(N) for N documents",
             Deprecated = ("2.0.0", "FT.DROPINDEX"),
         },
-        new("ft.dropindex", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIndex))
+        new("ft.dropindex", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIndex, ShardDefinitions.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "Removes an index, and with DD its documents.",
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
@@ -75,7 +76,7 @@ internal static class SearchRows
         new("ft.info", 2, "1.0.0", ReadOnly, SearchCommand.Of(IndexCommands.Info))
         {
             Categories = AclCategories.Search,
-            Routing = Route.AnyShard,
+            Routing = Route.Owners(MergeBy.IndexInfo),
             Summary = "Returns the definition, size and progress of an index.",
             Syntax = "index",
             Complexity = "O(1)",
@@ -83,60 +84,60 @@ internal static class SearchRows
         new("ft.search", -3, "1.0.0", ReadOnly, SearchCommand.Of(QueryCommands.Search))
         {
             Categories = AclCategories.Search,
-            Routing = Route.AnyShard,
+            Routing = Route.Query,
             Summary = "Returns the documents that match a query.",
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
         },
-        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.UpdateAlias))
+        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.ALIASADD, as Redis replicates it.",
             Syntax = "alias index",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._aliasdelifx", 2, "2.0.0", Write, SearchCommand.Of(DefinitionCommands.DeleteAliasIfThere))
+        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardDefinitions.Of(DefinitionCommands.DeleteAliasIfThere))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.ALIASDEL, as Redis replicates it.",
             Syntax = "alias",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.AlterIfMissing))
+        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.AlterIfMissing))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.ALTER, as Redis replicates it.",
             Syntax = "index schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, SearchCommand.Of(DefinitionCommands.CreateIfMissing))
+        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.CreateIfMissing))
         {
             Categories = AclCategories.Search,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.CREATE, as Redis replicates it.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._dropifx", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIfThere))
+        new("ft._dropifx", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.DROP, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._dropindexifx", -2, "2.0.0", Write, SearchCommand.Of(DropCommands.DropIfThere))
+        new("ft._dropindexifx", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
-            Routing = Route.ChangeAll,
+            Routing = Route.ChangeIndexes,
             Summary = "FT.DROPINDEX, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",

@@ -1,7 +1,10 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Protocol;
 using AkkaKv.Search.Execution;
+using AkkaKv.Search.Schema;
 using AkkaKv.Search.Searching;
 
 namespace AkkaKv.Commands.Handlers.Search;
@@ -9,17 +12,24 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>FT.SEARCH and FT.AGGREGATE.</summary>
 internal static class QueryCommands
 {
-    public static void Search(CommandContext context)
-    {
-        CatalogEntry entry = FindIndex(context);
-        Run(context, entry, SearchRequest.Parse(context.Args, entry.Definition, context.Settings.Get(Setting.SearchDefaultDialect)));
-    }
+    public static void Search(CommandContext context) => Run(context, ReadSearch);
 
     /// <summary>The name is not the error's first word, which clients and routers take for its kind.</summary>
-    private static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"No such index {ErrorText.Shown(context.Args[1])}");
+    public static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"No such index {ErrorText.Shown(context.Args[1])}");
 
-    private static void Run(CommandContext context, CatalogEntry entry, IQueryRequest request)
+    private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>
+        SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));
+
+    private static void Run(CommandContext context, RequestReader read)
     {
+        if (context.Engine.Cluster is { } cluster)
+        {
+            ShardQueries.Run(context, cluster, read);
+            return;
+        }
+
+        CatalogEntry entry = FindIndex(context);
+        IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
         context.Engine.Queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => request.Answer(entry.Index, new QueryScope { NowMs = nowMs, Reply = reply }));
     }

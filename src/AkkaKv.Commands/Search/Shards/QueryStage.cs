@@ -1,0 +1,57 @@
+using System.Security.Cryptography;
+using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search.Shards;
+
+/// <summary>A router's request for one stage of a query; see <see cref="ShardQueryWords"/>.</summary>
+/// <param name="Name">The stage.</param>
+/// <param name="Fingerprint">Of the definition by which the inputs were made.</param>
+/// <param name="Inputs">The statistics or parts of all shards.</param>
+internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemory<byte>[] Inputs)
+{
+    /// <summary>A command's name, its index and its query.</summary>
+    private const int RequestCountMin = 3;
+
+    private const int FingerprintBytes = 16;
+
+    /// <summary>Where the client's own request begins.</summary>
+    public int RequestAt => ShardQueryWords.HeadCount + Inputs.Length;
+
+    /// <summary>Null if the running command is a whole query.</summary>
+    /// <exception cref="SearchException">No router sends this.</exception>
+    public static QueryStage? Read(CommandContext context)
+    {
+        Arguments args = context.Args;
+        if (!RouterRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryWords.Marker))
+        {
+            return null;
+        }
+
+        int countMax = Math.Min(Slots.SlotMap.ShardsMax, args.Count - ShardQueryWords.HeadCount - RequestCountMin);
+        if (countMax < 0 || context.Name(3) is not (ShardQueryWords.Begin or ShardQueryWords.Score or ShardQueryWords.Merge)
+            || !DecimalNumber.TryParse(args[5], out long count) || count < 0 || count > countMax)
+        {
+            throw new SearchException("ERR The router's request for a part of a query is malformed; check that all nodes have the same release");
+        }
+
+        var inputs = new ReadOnlyMemory<byte>[count];
+        for (int i = 0; i < count; i++)
+        {
+            inputs[i] = args[ShardQueryWords.HeadCount + i].ToArray();
+        }
+
+        return new QueryStage(context.Name(3), context.Name(4), inputs);
+    }
+
+    /// <summary>Equal at shards that define an index alike. It includes the index's own name, which an alias hides.</summary>
+    public static string FingerprintOf(IndexDefinition index)
+    {
+        var words = new OwnedArguments(DefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));
+        var bytes = new System.Buffers.ArrayBufferWriter<byte>();
+        RequestWriter.Write(bytes, words.View);
+        return Convert.ToHexStringLower(SHA256.HashData(bytes.WrittenSpan), 0, FingerprintBytes);
+    }
+}

@@ -1,0 +1,13 @@
+namespace AkkaKv.Commands.Search.Shards;
+
+/// <summary>Tells the requests that a router sends to all shards from those that reach only this one.</summary>
+internal static class RouterRequests
+{
+    /// <summary>A router does not know the names of <c>rename-command</c>, and sends such a command to any one shard.</summary>
+    public static bool IsFromRouter(CommandContext context) =>
+        context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
+
+    /// <summary>The error for a command that concerns all shards.</summary>
+    public static string Refusal(CommandContext context) =>
+        $"ERR {context.Row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; send it to the router, outside of transactions and scripts";
+}

@@ -1,0 +1,69 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Search;
+using AkkaKv.Search.Execution;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Search.Shards;
+
+/// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
+/// <remarks>
+/// The right to serve them is needed on arrival, as for any read: it shows that this node has every write that was acknowledged before. Afterwards the slots only have to keep their keys.
+/// A slot that arrives later stays hidden, since the query may be past some of its keys.
+/// </remarks>
+internal sealed class SearchedSlots
+{
+    private const string Moving = "TRYAGAIN Slots of this shard are changing their owner; no partial result is given";
+
+    private readonly ClusterState _cluster;
+    private readonly IReadOnlyList<SlotSpan> _spans;
+    private SlotMap _checkedMap;
+
+    /// <exception cref="SearchException">Another master may serve some of the slots.</exception>
+    public SearchedSlots(ClusterState cluster, long monotonicMs)
+    {
+        if (!cluster.IsKnown || cluster.NewestMap is not { } map)
+        {
+            throw new SearchException("TRYAGAIN This node has not heard yet which keys it has; nothing was executed");
+        }
+
+        (_cluster, _checkedMap, _spans) = (cluster, map, map.SpansOf(cluster.ShardName));
+        if (cluster.IsHolding || cluster.MovesLeftBehind.Any() || _spans.Any(span => cluster.IsAwaited(span.Range.First, monotonicMs)))
+        {
+            throw new SearchException(Moving);
+        }
+
+        int shard = map.IndexOf(cluster.ShardName);
+        Filter = cluster.OwnsAll ? null : slot => shard >= 0 && map.IndexOfOwner(slot) == shard;
+    }
+
+    /// <summary>For <see cref="QueryScope.Slots"/>.</summary>
+    public SlotFilter? Filter { get; }
+
+    /// <summary>Slots as routers read them.</summary>
+    public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
+
+    /// <summary>The same steps, which fail as soon as one of the slots has left: its keys are being removed.</summary>
+    public IEnumerable<Step> Guard(IEnumerable<Step> steps)
+    {
+        Check();
+        foreach (Step step in steps)
+        {
+            yield return step;
+            Check();
+        }
+    }
+
+    public override string ToString() => Describe(_spans);
+
+    /// <summary>A span names the version of the map with which it came, so one that has left and returned is another.</summary>
+    private void Check()
+    {
+        SlotMap map = _cluster.NewestMap!;
+        if (!ReferenceEquals(map, _checkedMap) && !map.SpansOf(_cluster.ShardName).ToHashSet().IsSupersetOf(_spans))
+        {
+            throw new SearchException(Moving);
+        }
+
+        _checkedMap = map;
+    }
+}

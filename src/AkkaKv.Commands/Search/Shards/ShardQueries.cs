@@ -1,0 +1,140 @@
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search.Shards;
+
+/// <summary>Reads FT.SEARCH or FT.AGGREGATE, from the command's name on.</summary>
+internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
+
+/// <summary>FT.SEARCH and FT.AGGREGATE at a node of a cluster with slots: the stages that a router asks for, or a whole query while this shard has every slot.</summary>
+internal static class ShardQueries
+{
+    /// <summary>The router and the merging master each hold all parts, more than once.</summary>
+    private const long PartBytesMax = 256 * 1024 * 1024;
+
+    private const string Redefined = "TRYAGAIN The index has been changed during the query";
+
+    public static void Run(CommandContext context, ClusterState cluster, RequestReader read)
+    {
+        if (QueryStage.Read(context) is not { } stage)
+        {
+            AnswerWhole(context, cluster, read);
+            return;
+        }
+
+        SearchedSlots? slots = stage.Name == ShardQueryWords.Merge ? null : FindSlots(context, cluster);
+        CatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
+        string fingerprint = entry is null ? "" : QueryStage.FingerprintOf(entry.Definition);
+        if (stage.Name != ShardQueryWords.Begin && (entry is null || fingerprint != stage.Fingerprint))
+        {
+            throw new SearchException(Redefined);
+        }
+
+        if (slots is null)
+        {
+            Merge(context, cluster, stage, read(context, context.Args.From(stage.RequestAt), entry!.Definition));
+            return;
+        }
+
+        IQueryRequest request;
+        try
+        {
+            entry ??= QueryCommands.FindIndex(context);
+            request = read(context, context.Args.From(stage.RequestAt), entry.Definition);
+        }
+        catch (SearchException e)
+        {
+            // The fingerprints tell the router whether the query is wrong or this shard's definition.
+            WriteHead(context.Reply, fingerprint, nextStage: "", slots);
+            context.Reply.Error(e.Message);
+            return;
+        }
+
+        AnswerStage(context, entry, stage with { Fingerprint = fingerprint }, request, slots);
+    }
+
+    private static SearchedSlots FindSlots(CommandContext context, ClusterState cluster) => new(cluster, context.Engine.Server.TimestampNanoseconds / 1_000_000);
+
+    private static void AnswerWhole(CommandContext context, ClusterState cluster, RequestReader read)
+    {
+        if (!cluster.OwnsAll)
+        {
+            throw new SearchException(RouterRequests.Refusal(context));
+        }
+
+        SearchedSlots slots = FindSlots(context, cluster);
+        CatalogEntry entry = QueryCommands.FindIndex(context);
+        IQueryRequest request = read(context, context.Args, entry.Definition);
+        entry.Queries++;
+        context.Engine.Queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, new QueryScope { NowMs = nowMs, Reply = reply })));
+    }
+
+    private static void AnswerStage(CommandContext context, CatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
+    {
+        bool givesStatistics = stage.Name == ShardQueryWords.Begin && request.UsesScores;
+        (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));
+        entry.Queries += givesStatistics ? 0 : 1;
+        context.Engine.Queries.Run(context, entry, request.TimeoutMs, Steps);
+
+        IEnumerable<Step> Steps(ReplyWriter reply, long nowMs)
+        {
+            if (!ReferenceEquals(entry.Definition, definition))
+            {
+                throw new SearchException(Redefined);
+            }
+
+            var part = new OutputBuffer();
+            var scope = new QueryScope { NowMs = nowMs, Reply = reply, Slots = slots.Filter, Statistics = stage.Inputs };
+            try
+            {
+                foreach (Step step in slots.Guard(givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
+                {
+                    CheckLength(part, bytesMax);
+                    yield return step;
+                }
+
+                CheckLength(part, bytesMax);
+                WriteHead(reply, stage.Fingerprint, givesStatistics ? ShardQueryWords.Score : ShardQueryWords.Merge, slots);
+                RequestWriter.WriteLength(reply.Output, (int)part.Length);
+                part.MoveTo(reply.Output);
+                reply.Output.Write("\r\n"u8);
+            }
+            finally
+            {
+                part.Clear();
+            }
+        }
+    }
+
+    /// <summary>A cursor's id names a slot of this shard, by which routers find it.</summary>
+    private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
+    {
+        if (cluster.NewestMap?.RangesOf(cluster.ShardName) is not { Count: > 0 })
+        {
+            throw new SearchException("TRYAGAIN This shard has no slots any more");
+        }
+
+        context.Engine.Queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, new QueryScope { NowMs = nowMs, Reply = reply }));
+    }
+
+    private static void CheckLength(OutputBuffer part, long bytesMax)
+    {
+        if (part.Length > bytesMax)
+        {
+            throw new SearchException("ERR One shard's result exceeds 256 MB or proto-max-bulk-len; narrow the query, lower its LIMIT or ask for fewer fields");
+        }
+    }
+
+    private static void WriteHead(ReplyWriter reply, string fingerprint, string nextStage, SearchedSlots slots)
+    {
+        reply.Array(4);
+        reply.Bulk(fingerprint);
+        reply.Bulk(nextStage);
+        reply.Bulk(slots.ToString());
+    }
+}
