@@ -11,6 +11,7 @@ public sealed unsafe class DetachedMemory : IDisposable
     private readonly DatabaseContents[] _contents;
     private readonly MemorySource? _source;
     private readonly nuint _mappedSize;
+    private readonly NativeHeap? _heap;
     private LargeBlock* _value;
     private byte* _mapped;
 
@@ -22,6 +23,13 @@ public sealed unsafe class DetachedMemory : IDisposable
             Bytes += content.UsedBytes;
             Keys += content.Table.Count;
         }
+    }
+
+    internal DetachedMemory(NativeHeap heap)
+    {
+        _heap = heap;
+        _contents = [];
+        Bytes = heap.UsedBytes;
     }
 
     internal DetachedMemory(LargeBlock* value, MemorySource source, long keys)
@@ -53,6 +61,7 @@ public sealed unsafe class DetachedMemory : IDisposable
     {
         foreach (var contents in _contents)
             contents.Dispose();
+        _heap?.Dispose();
         if (_value != null)
             LargeBlock.Free(_value, _source!);
         if (_mapped != null)

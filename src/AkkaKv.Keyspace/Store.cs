@@ -13,6 +13,7 @@ public sealed class Store : IDisposable
 {
     private readonly Database[] _databases;
     private readonly List<StoreSnapshot> _snapshots = [];
+    private readonly HashSet<NativeHeap> _derivedHeaps = [];
     private readonly HeapContext _heaps;
     private readonly MemoryReserve _reserve;
     private KeyHasher _hasher;
@@ -118,6 +119,8 @@ public sealed class Store : IDisposable
             var reserved = 0L;
             foreach (var database in _databases)
                 reserved += database.Contents.ReservedBytes;
+            foreach (var heap in _derivedHeaps)
+                reserved += heap.ReservedBytes;
             return reserved;
         }
     }
@@ -126,6 +129,8 @@ public sealed class Store : IDisposable
     /// Whether the operating system gives no more memory and what was put aside for that has been touched: what takes memory should be refused now.
     /// </summary>
     public bool IsShortOfMemory => _reserve.IsBroken;
+
+    private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
 
     /// <summary>
     /// Whether so much more memory could be taken now. Asked before a large request is executed, so that it does not fail halfway.
@@ -160,9 +165,8 @@ public sealed class Store : IDisposable
     public StoreMemory DescribeMemory()
     {
         var (active, resident, reserved, large) = (0L, 0L, 0L, 0L);
-        foreach (var database in _databases)
+        foreach (var heap in AllHeaps)
         {
-            var heap = database.Contents.Heap;
             active += heap.ActiveBytes;
             resident += heap.ResidentBytes;
             reserved += heap.ReservedBytes;
@@ -180,10 +184,10 @@ public sealed class Store : IDisposable
         {
             var size = SizeClasses.SizeOf(i);
             var (pages, used) = (0L, 0L);
-            foreach (var database in _databases)
+            foreach (var heap in AllHeaps)
             {
-                pages += database.Contents.Heap.PageCount(i);
-                used += database.Contents.Heap.UsedBlocks(i);
+                pages += heap.PageCount(i);
+                used += heap.UsedBlocks(i);
             }
 
             if (pages > 0)
@@ -203,14 +207,16 @@ public sealed class Store : IDisposable
         var pages = (long)pagesPerCall;
         foreach (var database in _databases)
             pages -= database.Contents.Heap.ReleaseSomeIdle(pages);
+        foreach (var heap in _derivedHeaps)
+            pages -= heap.ReleaseSomeIdle(pages);
         _heaps.Source.Stock?.ReleaseSome();
     }
 
     /// <summary>Gives all free memory back to the operating system that can be given back; takes up to a tenth of a second for each gigabyte.</summary>
     public void ReleaseIdleMemory()
     {
-        foreach (var database in _databases)
-            database.Contents.Heap.ReleaseAllIdle();
+        foreach (var heap in AllHeaps)
+            heap.ReleaseAllIdle();
         _heaps.Source.Trim();
     }
 
@@ -318,10 +324,33 @@ public sealed class Store : IDisposable
         _snapshots.Clear();
         foreach (var database in _databases)
             database.Contents.Dispose();
+        foreach (var heap in _derivedHeaps)
+            heap.Dispose();
+        _derivedHeaps.Clear();
         _reserve.Dispose();
     }
 
     internal void Forget(StoreSnapshot snapshot) => _snapshots.Remove(snapshot);
+
+    /// <summary>A heap for state that is derived from the keys, such as a search index. It counts in all figures of the store's memory.</summary>
+    internal NativeHeap CreateDerivedHeap()
+    {
+        var heap = new NativeHeap(_heaps, _databases[0].Contents.IsGuarded);
+        _derivedHeaps.Add(heap);
+        return heap;
+    }
+
+    /// <summary>Frees a heap from <see cref="CreateDerivedHeap"/>, on another thread if the store has one for that. It stops counting at once.</summary>
+    internal void FreeDerivedHeap(NativeHeap heap)
+    {
+        if (!_derivedHeaps.Remove(heap))
+            return;
+        heap.Context = new HeapContext(_heaps.Source);
+        if (_heaps.FreesElsewhere is { } free)
+            free(new DetachedMemory(heap));
+        else
+            heap.Dispose();
+    }
 
     private DatabaseContents CreateContents(bool guarded)
     {

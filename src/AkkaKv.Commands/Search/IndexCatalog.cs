@@ -190,7 +190,6 @@ public sealed class IndexCatalog : IDisposable
 
         foreach (CatalogEntry entry in _byName.Values)
         {
-            entry.Index.ReleaseSomeIdleMemory();
             if (!entry.IsBuilt || entry.HasGraph)
             {
                 Updates.Schedule(entry);

@@ -1,34 +1,202 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
 using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes.Structures;
 using AkkaKv.Search.Schema;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>The documents of an index, by ids from 0.</summary>
-public sealed class DocumentTable
+/// <remarks>
+/// A document that is removed while queries run is retired: it keeps its key and id until those queries have ended, and gets the same id if its key comes
+/// back. Retired documents are linked through their rows, so removing one takes no memory. They wait in batches, each for the queries that began before it was closed.
+/// </remarks>
+public sealed unsafe class DocumentTable
 {
-    /// <summary>Number of documents.</summary>
-    public int Count => 0;
+    private const int None = -1;
 
-    /// <summary>The key. That of a removed document stays while a matcher from before the removal is not disposed of; if the key comes back meanwhile, it gets the same id.</summary>
-    public ReadOnlySpan<byte> KeyOf(int document) => default;
+    private readonly NameTable<Row> _rows;
+
+    // The numbers of the running queries, oldest first.
+    private readonly LinkedList<long> _readers = [];
+    private long _lastReader;
+    private int _openBatch = None;
+    private int _closedBatch = None;
+    private long _lastReaderOfClosedBatch;
+    private uint _lastVersion;
+
+    internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new NameTable<Row>(heap, hasher);
+
+    /// <summary>Number of documents.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The sum of the documents' <see cref="TermSummary.Length"/>.</summary>
+    internal long TotalLength { get; private set; }
+
+    /// <summary>One more than the highest id in use.</summary>
+    internal int IdEnd => _rows.Ids.End;
+
+    /// <summary>The key. That of a removed document stays until the matchers from before the removal are disposed of.</summary>
+    public ReadOnlySpan<byte> KeyOf(int document) => _rows.Ids[document] == null ? default : _rows.NameOf(document);
 
     /// <summary>Changes whenever the key is refreshed or removed, also if no indexed value has changed.</summary>
-    public uint VersionOf(int document) => 0;
+    public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 
     /// <summary>Whether the document is there, has not expired, and is in a slot of the query.</summary>
-    public bool IsVisible(int document, QueryScope scope) => false;
+    public bool IsVisible(int document, QueryScope scope) => VisibleRecordOf(document, scope).Exists;
 
     /// <summary>The first value of any NUMERIC field. False if the document has none, or the hash field has expired.</summary>
     public bool TryGetNumber(int document, FieldDefinition field, long nowMs, out double number)
     {
-        number = 0;
-        return false;
+        DocumentRecord record = RecordOf(document);
+        ReadOnlySpan<double> numbers = record.NumbersOf(field.Number);
+        number = numbers.IsEmpty ? 0 : numbers[0];
+        return !numbers.IsEmpty && !record.HasExpired(field.Number, nowMs);
     }
 
     /// <summary>The first value of a SORTABLE field of type TEXT, TAG or GEO, in lower case unless it is UNF or CASESENSITIVE. Valid until the next step.</summary>
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
-        text = default;
-        return false;
+        DocumentRecord record = RecordOf(document);
+        return record.TryGet(field.Number, FieldPart.SortText, out text) && !record.HasExpired(field.Number, nowMs);
+    }
+
+    /// <summary>The id of a key, which may be retired, or -1.</summary>
+    internal int Find(ReadOnlySpan<byte> key) => _rows.Find(key);
+
+    /// <summary>The first id in use from <paramref name="document"/> on, or -1.</summary>
+    internal int Next(int document) => _rows.Ids.Next(document);
+
+    internal DocumentRecord RecordOf(int document) => _rows.Ids[document] == null ? default : _rows[document].Record;
+
+    internal DocumentRecord VisibleRecordOf(int document, QueryScope scope)
+    {
+        if (_rows.Ids[document] == null)
+        {
+            return default;
+        }
+
+        ref Row row = ref _rows[document];
+        bool hasExpired = row.ExpireAtMs != Database.NoExpiry && scope.NowMs > row.ExpireAtMs;
+        return hasExpired || scope.Slots?.Invoke(KeySlot.Of(_rows.NameOf(document))) == false ? default : row.Record;
+    }
+
+    /// <summary>Gives an id to a key that has none. <see cref="Set"/> or <see cref="Remove"/> must follow.</summary>
+    internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
+
+    /// <summary>The caller frees the former record.</summary>
+    internal void Set(int document, DocumentRecord record, long expireAtMs)
+    {
+        ref Row row = ref _rows[document];
+        Tally(row.Record, -1);
+        Tally(record, 1);
+        (row.Record, row.ExpireAtMs, row.Version) = (record, expireAtMs, ++_lastVersion);
+    }
+
+    /// <summary>The caller frees the record.</summary>
+    internal void Remove(int document)
+    {
+        Set(document, default, Database.NoExpiry);
+        ref Row row = ref _rows[document];
+        if (row.Retirement != Retirement.None)
+        {
+            row.Retirement = Retirement.Repeated;
+        }
+        else if (_readers.Count > 0)
+        {
+            Retire(document);
+        }
+        else
+        {
+            _rows.Remove(document);
+        }
+    }
+
+    /// <summary>Keeps all ids and keys until <see cref="EndReading"/>.</summary>
+    internal LinkedListNode<long> BeginReading() => _readers.AddLast(++_lastReader);
+
+    /// <summary>May be called twice, and after the index is freed.</summary>
+    internal void EndReading(LinkedListNode<long> reader)
+    {
+        if (reader.List != null)
+        {
+            _readers.Remove(reader);
+        }
+    }
+
+    /// <summary>Frees up to <paramref name="countMax"/> retired ids that no query can know any more. False if there were none.</summary>
+    internal bool FreeRetired(int countMax)
+    {
+        if (_closedBatch == None)
+        {
+            (_closedBatch, _openBatch, _lastReaderOfClosedBatch) = (_openBatch, None, _lastReader);
+        }
+
+        if (_closedBatch == None || _readers.First?.Value <= _lastReaderOfClosedBatch)
+        {
+            return false;
+        }
+
+        for (int count = 0; count < countMax && _closedBatch != None; count++)
+        {
+            int document = _closedBatch;
+            ref Row row = ref _rows[document];
+            _closedBatch = row.NextRetired;
+            if (row.Record.Exists)
+            {
+                row.Retirement = Retirement.None;
+            }
+            else if (row.Retirement == Retirement.Repeated)
+            {
+                Retire(document);
+            }
+            else
+            {
+                _rows.Remove(document);
+            }
+        }
+
+        return true;
+    }
+
+    internal bool ResizeSome() => _rows.ResizeSome();
+
+    private void Retire(int document)
+    {
+        ref Row row = ref _rows[document];
+        (row.Retirement, row.NextRetired, _openBatch) = (Retirement.Waiting, _openBatch, document);
+    }
+
+    private void Tally(DocumentRecord record, int sign)
+    {
+        if (record.Exists)
+        {
+            Count += sign;
+            TotalLength += (long)sign * record.Summary.Length;
+        }
+    }
+
+    private enum Retirement : byte
+    {
+        None,
+
+        /// <summary>In a batch. The key may have come back since.</summary>
+        Waiting,
+
+        /// <summary>In a batch, but removed once more, so later queries may know the id too.</summary>
+        Repeated,
+    }
+
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    private struct Row
+    {
+        public DocumentRecord Record;
+        public long ExpireAtMs;
+        public uint Version;
+        public int NextRetired;
+        public Retirement Retirement;
     }
 }

@@ -1,42 +1,266 @@
+using System.Text;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Schema;
+using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The index of the keys of database 0 that a definition covers.</summary>
-public sealed class SearchIndex(IndexDefinition definition, Store store) : IDisposable
+/// <summary>The index of the keys of database 0 that a definition covers. All that grows with them is in one heap, which is freed as a whole.</summary>
+public sealed class SearchIndex : IDisposable
 {
+    // A write retires one id at most, so freeing two keeps up without background work.
+    private const int RetiredFreedPerWrite = 2;
+    private const int RetiredFreedPerStep = 256;
+
+    private readonly Store _store;
+    private readonly NativeHeap _heap;
+    private readonly KeyHasher _hasher;
+    private readonly byte[][] _prefixes;
+    private readonly DocumentFilter? _filter;
+    private readonly KeyReader _reader;
+    private readonly TermCollector _collector;
+    private readonly VectorIndex[] _vectors;
+    private readonly IndexingFailures?[] _failures;
+    private IndexingFailures? _lastFailure;
+    private long _invertedBytes;
+    private long _vectorBytes;
+    private int _nextGraph;
+
+    /// <summary>An empty index.</summary>
+    /// <exception cref="SearchException">The FILTER is wrong.</exception>
+    public SearchIndex(IndexDefinition definition, Store store)
+    {
+        Definition = definition;
+        _store = store;
+        _hasher = new KeyHasher(store.HashSeed);
+        _prefixes = [.. definition.Prefixes.Select(Encoding.Latin1.GetBytes)];
+        _filter = DocumentFilter.Of(definition);
+        _reader = KeyReader.Of(definition);
+        _failures = new IndexingFailures?[definition.Fields.Count];
+        TextFields = new TextFields(definition);
+        _heap = store.CreateDerivedHeap();
+        try
+        {
+            Documents = new DocumentTable(_heap, _hasher);
+            Inverted = new InvertedIndex(definition, _heap, _hasher);
+            _vectors = [.. definition.Fields.OfType<VectorField>().Select(field => new VectorIndex(field, _heap))];
+        }
+        catch (OutOfMemoryException)
+        {
+            Dispose();
+            throw;
+        }
+
+        _collector = new TermCollector(definition, TextFields, Inverted.Terms);
+    }
+
     /// <summary>What is indexed.</summary>
-    public IndexDefinition Definition => definition;
+    public IndexDefinition Definition { get; }
 
     /// <summary>The database that has the keys.</summary>
-    public Database Database => store[0];
+    public Database Database => _store[0];
 
     /// <summary>The indexed keys.</summary>
-    public DocumentTable Documents { get; } = new();
+    public DocumentTable Documents { get; }
 
     /// <summary>Counts and sizes, as they are now.</summary>
-    public IndexFigures Figures => new();
+    public IndexFigures Figures
+    {
+        get
+        {
+            FieldFailures[] failures = [.. _failures.Select(ofField => ofField?.Figures ?? default)];
+            return new IndexFigures
+            {
+                Documents = Documents.Count,
+                DocumentIdMax = Documents.IdEnd,
+                Terms = Inverted.Terms.WordCount,
+                Records = Inverted.EntryCount + _vectors.Sum(vectors => (long)vectors.Count),
+                TotalBytes = _heap.UsedBytes,
+                InvertedBytes = Math.Max(_invertedBytes, 0),
+                DocumentBytes = Math.Max(_heap.UsedBytes - _invertedBytes - _vectorBytes, 0),
+                VectorBytes = Math.Max(_vectorBytes, 0),
+                Failures = failures.Sum(ofField => ofField.Count),
+                LastError = _lastFailure?.Figures.LastError,
+                LastErrorKey = _lastFailure?.Figures.LastErrorKey,
+                Fields = failures,
+            };
+        }
+    }
+
+    internal InvertedIndex Inverted { get; }
+
+    internal TextFields TextFields { get; }
 
     /// <summary>Whether a key has one of the prefixes.</summary>
-    public bool Covers(ReadOnlySpan<byte> key) => false;
+    public bool Covers(ReadOnlySpan<byte> key)
+    {
+        foreach (byte[] prefix in _prefixes)
+        {
+            if (key.StartsWith(prefix))
+            {
+                return true;
+            }
+        }
 
-    /// <summary>Reads a key as it is now, and adds, updates or removes its document.</summary>
+        return false;
+    }
+
+    /// <summary>Reads a key as it is now, and adds, updates or removes its document. The key is not changed, nor is its access clock.</summary>
     /// <exception cref="OutOfMemoryException">The key is then not in the index, which is otherwise intact. It can be refreshed again.</exception>
     public void Refresh(ReadOnlySpan<byte> key, long nowMs)
     {
+        Documents.FreeRetired(RetiredFreedPerWrite);
+        int document = Documents.Find(key);
+        try
+        {
+            Entry entry = Database.Find(key);
+            if (TryRead(entry, nowMs))
+            {
+                document = document < 0 ? Documents.Add(key) : document;
+                Update(document, entry.ExpireAtMs);
+            }
+            else if (Documents.RecordOf(document).Exists)
+            {
+                Remove(document);
+            }
+        }
+        catch (OutOfMemoryException) when (document >= 0)
+        {
+            Remove(document);
+            throw;
+        }
+        finally
+        {
+            _reader.Checker.Reset();
+            _collector.Reset();
+        }
     }
 
     /// <summary>Does about 100 microseconds of background work. False if there is none.</summary>
-    public bool MaintainSome() => false;
-
-    /// <summary>Gives some free memory back to the system; to be called about ten times a second.</summary>
-    public void ReleaseSomeIdleMemory()
+    public bool MaintainSome()
     {
+        if (Documents.FreeRetired(RetiredFreedPerStep))
+        {
+            return true;
+        }
+
+        long usedBytes = _heap.UsedBytes;
+        bool hasWorked = Inverted.Terms.MaintainSome();
+        _invertedBytes += _heap.UsedBytes - usedBytes;
+        hasWorked |= Documents.ResizeSome();
+        usedBytes = _heap.UsedBytes;
+        for (int i = 0; i < _vectors.Length; i++)
+        {
+            _nextGraph = (_nextGraph + 1) % _vectors.Length;
+            if (_vectors[_nextGraph].LinkSome())
+            {
+                _vectorBytes += _heap.UsedBytes - usedBytes;
+                return true;
+            }
+        }
+
+        return hasWorked;
     }
 
-    /// <summary>Frees the index, on another thread if it is large and the store has one for that.</summary>
-    public void Dispose()
+    /// <summary>Frees the index, on another thread if the store has one for that.</summary>
+    public void Dispose() => _store.FreeDerivedHeap(_heap);
+
+    internal VectorIndex VectorsOf(VectorField field) => _vectors.First(vectors => vectors.Field.Number == field.Number);
+
+    private bool TryRead(Entry entry, long nowMs)
     {
+        if (!entry.Exists || entry.Type != _reader.KeyType || !Covers(entry.Key) || _filter?.Accepts(Database, entry, nowMs) == false)
+        {
+            return false;
+        }
+
+        if (_reader.Read(Database, entry, nowMs) is not { } failed)
+        {
+            return true;
+        }
+
+        _lastFailure = _failures[failed.Number] ??= new IndexingFailures();
+        _lastFailure.Note(entry.Key, _reader.Checker.Reason);
+        return false;
+    }
+
+    private void Update(int document, long expireAtMs)
+    {
+        DocumentValues values = _reader.Checker.Values;
+        DocumentRecord before = Documents.RecordOf(document);
+        ulong hash = _hasher.Hash(values.Texts);
+        bool hasSameTerms = before.Exists && before.Summary.Hash == hash;
+        if (hasSameTerms && before.HasPartsOf(values))
+        {
+            Documents.Set(document, before, expireAtMs);
+        }
+        else
+        {
+            Documents.Set(document, Reindex(document, before, hasSameTerms, hash), expireAtMs);
+            before.Free(_heap);
+        }
+
+        SetVectors(document, values);
+    }
+
+    /// <summary>Makes the document's new record and its postings. If memory runs out, only some postings of the former record are left.</summary>
+    private DocumentRecord Reindex(int document, DocumentRecord before, bool hasSameTerms, ulong hash)
+    {
+        DocumentValues values = _reader.Checker.Values;
+        DocumentRecord after = default;
+        long usedBytes = _heap.UsedBytes;
+        try
+        {
+            TermSummary summary = hasSameTerms ? before.Summary : _collector.Collect(values.Texts, hash);
+            after = DocumentRecord.Create(_heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
+            Inverted.Replace(document, before, after);
+            _invertedBytes += _heap.UsedBytes - usedBytes - after.Bytes;
+            return after;
+        }
+        catch (OutOfMemoryException)
+        {
+            foreach (ulong occurrence in _collector.Occurrences)
+            {
+                Inverted.Terms.Remove(Occurrence.TermOf(occurrence), document);
+            }
+
+            Inverted.Replace(document, after, default);
+            after.Free(_heap);
+            _invertedBytes += _heap.UsedBytes - usedBytes;
+            throw;
+        }
+    }
+
+    private void Remove(int document)
+    {
+        DocumentRecord record = Documents.RecordOf(document);
+        long usedBytes = _heap.UsedBytes;
+        Inverted.Replace(document, record, default);
+        _invertedBytes += _heap.UsedBytes - usedBytes;
+        SetVectors(document, null);
+        Documents.Remove(document);
+        record.Free(_heap);
+    }
+
+    private void SetVectors(int document, DocumentValues? values)
+    {
+        foreach (VectorIndex vectors in _vectors)
+        {
+            long usedBytes = _heap.UsedBytes;
+            ReadOnlySpan<byte> vector = values is null ? default : values.VectorOf(vectors.Field);
+            if (vector.IsEmpty)
+            {
+                vectors.Remove(document);
+            }
+            else
+            {
+                vectors.Set(document, vector);
+            }
+
+            _vectorBytes += _heap.UsedBytes - usedBytes;
+        }
     }
 }

@@ -1,44 +1,284 @@
+using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching.Conditions;
 using AkkaKv.Search.Queries;
+using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Matching;
 
 /// <summary>Finds the documents that match a query. Their ids and keys stay valid until it is disposed of.</summary>
+/// <remarks>
+/// Only the most selective condition is read from the index. Each of its candidates is then tested against the whole query, by its record and within one step.
+/// So the cost follows that condition, and writes between steps need no care beyond not missing a candidate.
+/// </remarks>
 public sealed class QueryMatcher : IDisposable
 {
+    private const int UnitsPerMicrosecond = 20;
+    private const int UnitsPerCandidate = 4;
+
+    // A filter is tested inside a vector search until one step of that takes about two milliseconds.
+    private const int FilterUnitsPerStepMax = 2000 * UnitsPerMicrosecond;
+
+    // A longer list would take too long to grow.
+    private const int FewCandidatesMax = 1 << 18;
+
+    private readonly DocumentTable _documents;
+    private readonly Query _query;
+    private readonly QueryScope _scope;
+    private readonly MatchContext _context;
+    private readonly Condition _filter;
+    private readonly VectorQuery? _vector;
+    private readonly string[] _distanceNames;
+    private readonly LinkedListNode<long> _reader;
+    private bool _hasStatistics;
+
     /// <summary>Prepares a query.</summary>
     public QueryMatcher(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
     {
-        DistanceNames = DistanceNamesOf(query);
+        _documents = index.Documents;
+        _query = query;
+        _scope = scope;
+        _context = new MatchContext(index, scope.NowMs, scorer);
+        _filter = Condition.Of(query.Filter, _context);
+        _vector = query.Nearest is { } nearest ? new VectorQuery(index.VectorsOf(nearest.Field), nearest.Vector) : null;
+        _distanceNames = [.. DistanceNamesOf(query)];
+        _reader = _documents.BeginReading();
     }
 
     /// <summary>The names of <see cref="Match.Distances"/>.</summary>
-    public IReadOnlyList<string> DistanceNames { get; }
+    public IReadOnlyList<string> DistanceNames => _distanceNames;
+
+    private StepMeter Meter => _context.Meter;
 
     /// <summary>The names of a query's distances: first that of KNN, if there is such a clause, then those of vector ranges that have one.</summary>
-    public static IReadOnlyList<string> DistanceNamesOf(Query query) => query.Nearest is { } nearest ? [nearest.DistanceName] : [];
-
-    /// <summary>
-    /// Gives each visible match once to <paramref name="accept"/>, until that returns false. With KNN they come by distance and then by key, otherwise in no order.
-    /// A step allows about a microsecond for each call; a caller that needs longer reports it by <see cref="Charge"/>.
-    /// </summary>
-    public IEnumerable<Step> Run(Func<Match, bool> accept) => [];
-
-    /// <summary>Counts the caller's work for a match, so that the step ends sooner.</summary>
-    public void Charge(int microseconds)
+    public static IReadOnlyList<string> DistanceNamesOf(Query query)
     {
+        List<string> names = query.Nearest is { } nearest ? [nearest.DistanceName] : [];
+        AddDistanceNames(query.Filter, names);
+        return names;
     }
 
-    /// <summary>Whether a document, as it is now, is visible and matches the filter. Its score and distances are computed anew.</summary>
+    /// <summary>
+    /// Gives each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, those that
+    /// have not changed come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond reports it by <see cref="Charge"/>.
+    /// </summary>
+    public IEnumerable<Step> Run(Func<Match, bool> accept)
+    {
+        IEnumerable<Step> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
+        _hasStatistics = true;
+        foreach (Step step in statistics.Concat(_filter.Plan(long.MaxValue)))
+        {
+            yield return step;
+        }
+
+        CandidateSource candidates = _filter.Candidates ?? CandidateSource.Everything(_documents);
+        IEnumerable<Step> search = _query.Nearest is { } nearest
+            ? RunNearest(nearest, candidates, accept)
+            : Scan(candidates, document => !Recheck(document, out Match match) || Deliver(match, accept));
+        foreach (Step step in search)
+        {
+            yield return step;
+        }
+    }
+
+    /// <summary>Counts the caller's work for a match, so that the step ends sooner.</summary>
+    public void Charge(int microseconds) => Meter.Add((long)microseconds * UnitsPerMicrosecond);
+
+    /// <summary>Whether a document, as it is now, is visible and matches the filter. Its score and distances are computed anew. <see cref="Run"/> comes first.</summary>
     public bool Recheck(int document, out Match match)
     {
         match = default;
-        return false;
+        if (!Passes(document))
+        {
+            return false;
+        }
+
+        long units = _context.Units;
+        double[] distances = _distanceNames.Length == 0 ? [] : new double[_distanceNames.Length];
+        if (distances.Length > 0)
+        {
+            Array.Fill(distances, double.NaN);
+            _filter.AddDistances(_distanceNames, distances);
+        }
+
+        if (_vector is not null)
+        {
+            _context.Spend(VectorRangeCondition.UnitsOf(_vector.Index.Field));
+            distances[0] = _vector.DistanceTo(document);
+        }
+
+        match = new Match(document, Score(), distances);
+        Meter.Add(_context.Units - units);
+        return true;
     }
 
     /// <summary>Lets the index reuse the ids of documents that were removed meanwhile.</summary>
-    public void Dispose()
+    public void Dispose() => _documents.EndReading(_reader);
+
+    private static void AddDistanceNames(QueryNode node, List<string> names)
     {
+        if (node is VectorRangeNode { DistanceName: { } name } && !names.Contains(name))
+        {
+            names.Add(name);
+        }
+
+        IReadOnlyList<QueryNode> children = node switch
+        {
+            AndNode and => and.Children,
+            OrNode or => or.Children,
+            NotNode not => [not.Child],
+            OptionalNode optional => [optional.Child],
+            _ => [],
+        };
+        foreach (QueryNode child in children)
+        {
+            AddDistanceNames(child, names);
+        }
+    }
+
+    private bool Passes(int document)
+    {
+        _context.TurnTo(document, _documents.VisibleRecordOf(document, _scope));
+        bool passes = _context.Record.Exists
+            && (_vector is null || (_vector.Index.Contains(document) && !_context.HasExpired(_vector.Index.Field.Number)))
+            && _filter.Test();
+        Meter.Add(_context.Units);
+        return passes;
+    }
+
+    private double Score()
+    {
+        Scoring scoring = _context.Scoring;
+        if (scoring.Scorer == Scorer.None)
+        {
+            return 0;
+        }
+
+        // In Redis a KNN search without a filter has no term that could score.
+        double sum = _vector is not null && _query.Filter is AllNode ? 0 : _filter.Score();
+        return scoring.OfDocument(sum, scoring.UsesDistance ? _filter.WordDistance() : 1, _context.Record);
+    }
+
+    private bool Deliver(Match match, Func<Match, bool> accept)
+    {
+        Meter.Add(UnitsPerMicrosecond / 2);
+        return accept(match);
+    }
+
+    /// <summary>Shows each candidate once, until <paramref name="visit"/> returns false.</summary>
+    private IEnumerable<Step> Scan(CandidateSource candidates, Func<int, bool> visit)
+    {
+        DocumentSet? seen = candidates.IsDistinct ? null : new DocumentSet();
+        foreach (int document in candidates.Documents)
+        {
+            if (document != CandidateSource.Pause && seen?.Add(document) != false && !visit(document))
+            {
+                yield break;
+            }
+
+            if (Meter.EndsStep(UnitsPerCandidate) || document == CandidateSource.Pause)
+            {
+                yield return default;
+            }
+        }
+    }
+
+    /// <summary>A hit that has stopped matching by the time of its turn is made up for by another search.</summary>
+    private IEnumerable<Step> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
+    {
+        var delivered = new DocumentSet();
+        List<int> hits = [];
+        for (int wanted = clause.Count; wanted > 0;)
+        {
+            var request = new NearestRequest(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact);
+            hits.Clear();
+            foreach (Step step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
+            {
+                yield return step;
+            }
+
+            foreach (int document in hits)
+            {
+                if (Recheck(document, out Match match))
+                {
+                    wanted--;
+                    delivered.Add(document);
+                    if (!Deliver(match, accept))
+                    {
+                        yield break;
+                    }
+                }
+
+                if (Meter.EndsStep(UnitsPerCandidate))
+                {
+                    yield return default;
+                }
+            }
+
+            if (hits.Count < request.Count)
+            {
+                yield break;
+            }
+        }
+    }
+
+    /// <summary>Tests the filter inside the vector search if it is cheap and leaves many documents. Otherwise it finds those that pass first.</summary>
+    private IEnumerable<Step> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
+    {
+        VectorQuery query = _vector!;
+        bool Collect(VectorHit hit)
+        {
+            hits.Add(hit.Document);
+            return true;
+        }
+
+        if (candidates.Count >= query.Index.Count / 2 || !query.Index.PrefersCandidates(candidates.Count, request))
+        {
+            long units = 0;
+            bool PassesInTime(int document)
+            {
+                bool isMatch = units <= FilterUnitsPerStepMax && passes(document);
+                units += _context.Units;
+                return isMatch;
+            }
+
+            foreach (Step step in query.Nearest(request, PassesInTime, Collect).TakeWhile(_ => units <= FilterUnitsPerStepMax))
+            {
+                units = 0;
+                yield return step;
+            }
+
+            if (units <= FilterUnitsPerStepMax)
+            {
+                yield break;
+            }
+
+            hits.Clear();
+            yield return default;
+        }
+
+        var passed = new DocumentSet();
+        List<int> few = [];
+        bool Note(int document)
+        {
+            if (passes(document) && passed.Add(document) && few.Count <= FewCandidatesMax)
+            {
+                few.Add(document);
+            }
+
+            return true;
+        }
+
+        foreach (Step step in Scan(candidates, Note))
+        {
+            yield return step;
+        }
+
+        bool areFew = few.Count <= FewCandidatesMax && query.Index.PrefersCandidates(few.Count, request);
+        foreach (Step step in areFew ? query.NearestAmong(request, few, Collect) : query.Nearest(request, passed.Contains, Collect))
+        {
+            yield return step;
+        }
     }
 }

@@ -1,0 +1,116 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>What a record keeps of a field besides its terms, in the order in which it is written.</summary>
+internal enum FieldPart
+{
+    /// <summary>When the hash field expires.</summary>
+    Expiry,
+
+    /// <summary>Doubles, in the document's order.</summary>
+    Numbers,
+
+    /// <summary>What a SORTABLE field is sorted by.</summary>
+    SortText,
+}
+
+/// <summary>Where the data of a part end; they start at the end of the previous part.</summary>
+internal readonly record struct PartPlace(int Key, int End)
+{
+    public static int KeyOf(int field, FieldPart part) => (field * 3) + (int)part;
+}
+
+/// <summary>What a record knows of its terms as a whole.</summary>
+/// <param name="Hash">A keyed hash of the texts and tags, which tells whether they have changed.</param>
+/// <param name="Length">The number of words, each counted with its field's weight.</param>
+/// <param name="FrequencyMax">The same for the most frequent word or stem.</param>
+internal readonly record struct TermSummary(ulong Hash, int Length, int FrequencyMax);
+
+/// <summary>
+/// The forward index of one document: all that was indexed, in one block that never changes. It says which postings to remove after the key has changed,
+/// and a query tests a candidate against it alone.
+/// </summary>
+/// <remarks>The head is followed by the sorted occurrences of terms, the places of the parts, and the data of the parts. <c>default</c> has nothing.</remarks>
+internal readonly unsafe struct DocumentRecord
+{
+    private readonly Head* _head;
+
+    private DocumentRecord(Head* head) => _head = head;
+
+    public bool Exists => _head != null;
+
+    public TermSummary Summary => _head->Summary;
+
+    public float Score => _head->Score;
+
+    public bool HasExpiringFields => _head->HasExpiringFields;
+
+    public ReadOnlySpan<ulong> Occurrences => Exists ? new(_head + 1, _head->OccurrenceCount) : default;
+
+    public ReadOnlySpan<PartPlace> Parts => Exists ? new((ulong*)(_head + 1) + _head->OccurrenceCount, _head->PartCount) : default;
+
+    public long Bytes => Exists ? NativeHeap.CostOf((byte*)_head, _head->SizeClass) : 0;
+
+    private ReadOnlySpan<byte> Data => new((ulong*)(_head + 1) + _head->OccurrenceCount + _head->PartCount, Parts is [.., var last] ? last.End : 0);
+
+    public static DocumentRecord Create(NativeHeap heap, DocumentValues values, ReadOnlySpan<ulong> occurrences, TermSummary summary)
+    {
+        long size = sizeof(Head) + (((long)occurrences.Length + values.Parts.Length) * sizeof(ulong)) + values.Data.Length;
+
+        // Only sizes that are multiples of 8 are aligned.
+        var head = (Head*)heap.Allocate((size + 7) & ~7, out byte sizeClass);
+        *head = new Head(summary, values.Score, occurrences.Length, (ushort)values.Parts.Length, sizeClass, values.HasExpiringFields);
+        var next = (ulong*)(head + 1);
+        occurrences.CopyTo(new Span<ulong>(next, occurrences.Length));
+        next += occurrences.Length;
+        values.Parts.CopyTo(new Span<PartPlace>(next, values.Parts.Length));
+        values.Data.CopyTo(new Span<byte>(next + values.Parts.Length, values.Data.Length));
+        return new DocumentRecord(head);
+    }
+
+    public void Free(NativeHeap heap)
+    {
+        if (Exists)
+        {
+            heap.Free((byte*)_head, _head->SizeClass);
+        }
+    }
+
+    /// <summary>Whether score and parts are those of <paramref name="values"/>.</summary>
+    public bool HasPartsOf(DocumentValues values) => Score == values.Score && Parts.SequenceEqual(values.Parts) && Data.SequenceEqual(values.Data);
+
+    public bool TryGet(int field, FieldPart part, out ReadOnlySpan<byte> data)
+    {
+        ReadOnlySpan<PartPlace> parts = Parts;
+        int key = PartPlace.KeyOf(field, part);
+        for (int low = 0, high = parts.Length; low < high;)
+        {
+            int middle = (low + high) >> 1;
+            if (parts[middle].Key == key)
+            {
+                data = Data[(middle == 0 ? 0 : parts[middle - 1].End)..parts[middle].End];
+                return true;
+            }
+
+            (low, high) = parts[middle].Key < key ? (middle + 1, high) : (low, middle);
+        }
+
+        data = default;
+        return false;
+    }
+
+    /// <summary>The data of a part; empty if there is none.</summary>
+    public ReadOnlySpan<byte> Get(int field, FieldPart part) => TryGet(field, part, out ReadOnlySpan<byte> data) ? data : default;
+
+    public ReadOnlySpan<double> NumbersOf(int field) => MemoryMarshal.Cast<byte, double>(Get(field, FieldPart.Numbers));
+
+    public long ExpiryOf(int field) =>
+        HasExpiringFields && TryGet(field, FieldPart.Expiry, out ReadOnlySpan<byte> data) ? MemoryMarshal.Read<long>(data) : Database.NoExpiry;
+
+    public bool HasExpired(int field, long nowMs) => ExpiryOf(field) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs;
+
+    private readonly record struct Head(TermSummary Summary, float Score, int OccurrenceCount, ushort PartCount, byte SizeClass, bool HasExpiringFields);
+}

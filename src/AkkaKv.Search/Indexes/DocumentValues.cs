@@ -1,0 +1,108 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>The checked values of the key that is being indexed, field by field in the order of the schema. The buffers are reused for the next key.</summary>
+internal sealed unsafe class DocumentValues(IndexDefinition definition)
+{
+    private const int MissingLength = -1;
+
+    // A field has an expiry, numbers and a sort text at most.
+    private readonly PartPlace[] _parts = new PartPlace[definition.Fields.Count * 3];
+    private readonly int[] _vectorStarts = new int[definition.Fields.Count];
+    private readonly ScratchBuffer _data = new();
+    private readonly ScratchBuffer _texts = new();
+    private readonly ScratchBuffer _vectors = new();
+    private int _partCount;
+
+    public float Score { get; set; }
+
+    public bool HasExpiringFields { get; private set; }
+
+    public ReadOnlySpan<PartPlace> Parts => _parts.AsSpan(0, _partCount);
+
+    public ReadOnlySpan<byte> Data => new(_data.Start, _data.Length);
+
+    /// <summary>All that terms are made from; <see cref="TakeText"/> reads it.</summary>
+    public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
+
+    /// <summary>Takes the first value from <paramref name="texts"/>. False if it only says that the field may be missing.</summary>
+    public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
+    {
+        TextHead head = MemoryMarshal.Read<TextHead>(texts);
+        field = head.Field;
+        text = texts.Slice(sizeof(TextHead), Math.Max(head.Length, 0));
+        texts = texts[(sizeof(TextHead) + text.Length)..];
+        return head.Length != MissingLength;
+    }
+
+    public void Reset()
+    {
+        _data.Reset();
+        _texts.Reset();
+        _vectors.Reset();
+        Array.Clear(_vectorStarts);
+        (_partCount, HasExpiringFields) = (0, false);
+    }
+
+    public void AddExpiry(FieldDefinition field, long expireAtMs)
+    {
+        HasExpiringFields = true;
+        _data.Append(MemoryMarshal.AsBytes([expireAtMs]));
+        EndPart(field, FieldPart.Expiry);
+    }
+
+    public void AddNumber(FieldDefinition field, double number)
+    {
+        _data.Append(MemoryMarshal.AsBytes([number]));
+        EndPart(field, FieldPart.Numbers);
+    }
+
+    /// <summary>After the field's other values.</summary>
+    public void AddSortText(FieldDefinition field, ReadOnlySpan<byte> text)
+    {
+        if (field.IsUnnormalized || field is TagField { IsCaseSensitive: true })
+        {
+            _data.Append(text);
+        }
+        else
+        {
+            int room = CaseFolding.LengthMax(text.Length);
+            _data.Length += CaseFolding.ToLower(text, new Span<byte>(_data.Reserve(room), room));
+        }
+
+        EndPart(field, FieldPart.SortText);
+    }
+
+    public void AddText(FieldDefinition field, ReadOnlySpan<byte> text)
+    {
+        _texts.Append(MemoryMarshal.AsBytes([new TextHead(field.Number, text.Length)]));
+        _texts.Append(text);
+    }
+
+    public void AddMissing(FieldDefinition field) => _texts.Append(MemoryMarshal.AsBytes([new TextHead(field.Number, MissingLength)]));
+
+    /// <summary>Returns the room for the field's vector.</summary>
+    public Span<byte> AddVector(VectorField field)
+    {
+        // Counted from 1, so that 0 stands for none.
+        _vectorStarts[field.Number] = _vectors.Length + 1;
+        return new Span<byte>(_vectors.Take(field.VectorBytes), field.VectorBytes);
+    }
+
+    /// <summary>Empty if the document has none.</summary>
+    public ReadOnlySpan<byte> VectorOf(VectorField field) =>
+        _vectorStarts[field.Number] is > 0 and int start ? new(_vectors.Start + start - 1, field.VectorBytes) : default;
+
+    private void EndPart(FieldDefinition field, FieldPart part)
+    {
+        int key = PartPlace.KeyOf(field.Number, part);
+        bool isNew = _partCount == 0 || _parts[_partCount - 1].Key != key;
+        _parts[isNew ? _partCount++ : _partCount - 1] = new PartPlace(key, _data.Length);
+    }
+
+    private readonly record struct TextHead(int Field, int Length);
+}

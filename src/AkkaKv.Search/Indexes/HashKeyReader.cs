@@ -1,0 +1,56 @@
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>A field that has expired is missing. One that will expire is indexed with its time, which queries compare with theirs.</summary>
+internal sealed class HashKeyReader(IndexDefinition definition) : KeyReader(definition)
+{
+    private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];
+    private readonly byte[]? _scoreName = definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;
+
+    public override DataType KeyType => DataType.Hash;
+
+    public override FieldDefinition? Read(Database database, Entry entry, long nowMs)
+    {
+        HashView hash = database.ReadHash(entry, nowMs);
+        Span<byte> digits = stackalloc byte[Element.ScratchSize];
+        Values.Score = _scoreName is not null && hash.TryGet(_scoreName, out Element element)
+            && DoubleReader.TryParse(element.AsBytes(digits), out double score) && float.IsFinite((float)score) ? (float)score : DefaultScore;
+        foreach (FieldDefinition field in Fields)
+        {
+            bool exists = hash.TryGet(_names[field.Number], out Element value, out long expireAtMs);
+            if (field.IndexesMissing && (!exists || expireAtMs != Database.NoExpiry))
+            {
+                Values.AddMissing(field);
+            }
+
+            if (!exists)
+            {
+                continue;
+            }
+
+            if (expireAtMs != Database.NoExpiry)
+            {
+                Values.AddExpiry(field, expireAtMs);
+            }
+
+            ReadOnlySpan<byte> text = value.AsBytes(digits);
+            if (!Checker.TryAdd(field, text))
+            {
+                return field;
+            }
+
+            if (field is { IsSortable: true } and (StringField or GeoField))
+            {
+                Values.AddSortText(field, text);
+            }
+        }
+
+        return null;
+    }
+}

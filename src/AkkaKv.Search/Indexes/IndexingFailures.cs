@@ -1,0 +1,26 @@
+using System.Text;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>Counts the keys that a field has kept out of the index, and remembers the last one. A failure allocates nothing, because every write may be one.</summary>
+internal sealed class IndexingFailures
+{
+    /// <summary>A longer reason or key is cut.</summary>
+    public const int TextLengthMax = 512;
+
+    private readonly byte[] _reason = new byte[TextLengthMax];
+    private readonly byte[] _key = new byte[TextLengthMax];
+    private int _reasonLength;
+    private int _keyLength;
+    private long _count;
+
+    public FieldFailures Figures => new(_count, Encoding.Latin1.GetString(_reason, 0, _reasonLength), Encoding.Latin1.GetString(_key, 0, _keyLength));
+
+    public void Note(ReadOnlySpan<byte> key, ReadOnlySpan<byte> reason)
+    {
+        _count++;
+        (_keyLength, _reasonLength) = (Math.Min(key.Length, TextLengthMax), Math.Min(reason.Length, TextLengthMax));
+        key[.._keyLength].CopyTo(_key);
+        reason[.._reasonLength].CopyTo(_reason);
+    }
+}

@@ -1,0 +1,71 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Search.Indexes.Structures;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>Leads from terms, numbers and points to documents. It follows the documents' records.</summary>
+internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
+{
+    private readonly OrderedTree<NumberEntry>?[] _numbers =
+        [.. definition.Fields.Select(field => field is { IsNotIndexed: false } and (NumericField or GeoField) ? new OrderedTree<NumberEntry>(heap) : null)];
+
+    public TermIndex Terms { get; } = new(heap, hasher);
+
+    public long EntryCount => Terms.Postings.Count + _numbers.Sum(tree => tree?.Count ?? 0);
+
+    /// <summary>Null for a field with NOINDEX.</summary>
+    public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
+
+    /// <summary>
+    /// Changes the entries in which two records differ; either may be <c>default</c>. To remove a record takes no memory, and is right also if only some of
+    /// its entries are there.
+    /// </summary>
+    public void Replace(int document, DocumentRecord before, DocumentRecord after)
+    {
+        ReplaceTerms(document, before.Occurrences, after.Occurrences);
+        for (int field = 0; field < _numbers.Length; field++)
+        {
+            if (_numbers[field] is not { } tree || before.NumbersOf(field).SequenceEqual(after.NumbersOf(field)))
+            {
+                continue;
+            }
+
+            foreach (double number in before.NumbersOf(field))
+            {
+                tree.Remove(new NumberEntry(number, document));
+            }
+
+            foreach (double number in after.NumbersOf(field))
+            {
+                tree.Add(new NumberEntry(number, document), new NumberEntry(number, document));
+            }
+        }
+    }
+
+    private void ReplaceTerms(int document, ReadOnlySpan<ulong> before, ReadOnlySpan<ulong> after)
+    {
+        if (before.SequenceEqual(after))
+        {
+            return;
+        }
+
+        while (!before.IsEmpty || !after.IsEmpty)
+        {
+            int oldTerm = before.IsEmpty ? int.MaxValue : Occurrence.TermOf(before[0]);
+            int newTerm = after.IsEmpty ? int.MaxValue : Occurrence.TermOf(after[0]);
+            if (oldTerm < newTerm)
+            {
+                Terms.Remove(oldTerm, document);
+            }
+            else if (newTerm < oldTerm)
+            {
+                Terms.Add(newTerm, document);
+            }
+
+            before = oldTerm <= newTerm ? before[Occurrence.OfFirstTerm(before).Length..] : before;
+            after = newTerm <= oldTerm ? after[Occurrence.OfFirstTerm(after).Length..] : after;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Search.Indexes.Structures;
+
+/// <summary>Byte strings with a small id and a value each, found by either name or id. A name's block has the id and then the value, and never moves.</summary>
+internal sealed unsafe class NameTable<TValue>
+    where TValue : unmanaged
+{
+    private const int ResizeStepsPerCall = 64;
+
+    private readonly NativeHeap _heap;
+    private readonly HashTable _table;
+
+    public NameTable(NativeHeap heap, KeyHasher hasher)
+    {
+        var root = (TableRoot*)heap.AllocateLarge(sizeof(TableRoot));
+        *root = default;
+        _heap = heap;
+        _table = new HashTable(root, heap, hasher);
+        Ids = new IdPages(heap);
+    }
+
+    public IdPages Ids { get; }
+
+    /// <summary>The value of an id that is in use.</summary>
+    public ref TValue this[int id] => ref *(TValue*)(new EntryBlock(Ids[id]).ValueAddress + sizeof(int));
+
+    public static int IdOf(EntryBlock block) => Unsafe.ReadUnaligned<int>(block.ValueAddress);
+
+    public ReadOnlySpan<byte> NameOf(int id) => new EntryBlock(Ids[id]).Key;
+
+    /// <summary>The id of a name, or -1.</summary>
+    public int Find(ReadOnlySpan<byte> name) => _table.Find(name, _table.Hash(name)) is { Exists: true } slot ? IdOf(slot.Entry) : -1;
+
+    /// <summary>Adds a name that is not there, with a value of zeros. If memory runs out, nothing is added.</summary>
+    public int Add(ReadOnlySpan<byte> name)
+    {
+        _table.Step();
+        int size = sizeof(int) + sizeof(TValue);
+        var block = EntryBlock.Create(_heap, name, size, size, expirySpace: false);
+        int id = -1;
+        try
+        {
+            id = Ids.Add(block.Address);
+            block.Value.Clear();
+            Unsafe.WriteUnaligned(block.ValueAddress, id);
+            _table.Insert(_table.Hash(name), block);
+            return id;
+        }
+        catch (OutOfMemoryException)
+        {
+            if (id >= 0)
+            {
+                Ids.Remove(id);
+            }
+
+            block.FreeBlocks(_heap);
+            throw;
+        }
+    }
+
+    public void Remove(int id)
+    {
+        _table.Step();
+        var block = new EntryBlock(Ids[id]);
+        ulong hash = _table.Hash(block.Key);
+        _table.Remove(hash, _table.Find(block, hash));
+        Ids.Remove(id);
+        block.FreeBlocks(_heap);
+    }
+
+    /// <summary>Carries on a resize of the hash table, which otherwise advances only with changes. False if there is none.</summary>
+    public bool ResizeSome()
+    {
+        bool isResizing = _table.IsResizing;
+        for (int step = 0; step < ResizeStepsPerCall && _table.IsResizing; step++)
+        {
+            _table.Step();
+        }
+
+        return isResizing;
+    }
+}

@@ -1,0 +1,259 @@
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Search.Indexes.Structures;
+
+/// <summary>
+/// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
+/// some entries and later asks for those behind the last one, so writes in between do no harm.
+/// </summary>
+/// <remarks>
+/// The order comes from a probe, which compares what is sought with an entry. A branch has a copy of its first entry, never of a removed one, so an entry may
+/// be the address of its key. If memory runs out, the set is unchanged; removing takes none.
+/// </remarks>
+internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
+    where TEntry : unmanaged
+{
+    private TreeNode* _root;
+
+    public long Count { get; private set; }
+
+    /// <summary>Adds an entry, unless one equals its probe.</summary>
+    public void Add<TProbe>(TEntry entry, scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        if (_root == null)
+        {
+            _root = TreeNode.Create(heap, sizeof(TEntry), isLeaf: true);
+        }
+        else if (_root->IsFull)
+        {
+            TreeNode* root = TreeNode.Create(heap, sizeof(Branch), isLeaf: false);
+            TreeNode.Insert(root, 0, new Branch { First = FirstOf(_root, 0), Count = Count, Node = _root });
+            _root = root;
+        }
+
+        Count += AddTo(_root, entry, probe) ? 1 : 0;
+    }
+
+    /// <summary>Removes the entry that equals the probe, if there is one.</summary>
+    public void Remove<TProbe>(scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        if (_root == null || !RemoveFrom(_root, probe))
+        {
+            return;
+        }
+
+        Count--;
+        while (_root != null && _root->Count <= (_root->IsLeaf ? 0 : 1))
+        {
+            TreeNode* root = _root;
+            _root = root->Count == 0 ? null : Branches(root)[0].Node;
+            TreeNode.Free(root, heap);
+        }
+    }
+
+    /// <summary>How many entries are less than the probe.</summary>
+    public long Rank<TProbe>(scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        if (_root == null)
+        {
+            return 0;
+        }
+
+        long rank = 0;
+        TreeNode* node = _root;
+        while (!node->IsLeaf)
+        {
+            int index = BranchIndex(node, probe);
+            foreach (ref Branch branch in Branches(node)[..index])
+            {
+                rank += branch.Count;
+            }
+
+            node = Branches(node)[index].Node;
+        }
+
+        return rank + EntryIndex(node, probe);
+    }
+
+    /// <summary>Copies the first entries that are not less than the probe, and returns their number. It is less than the buffer's only at the end.</summary>
+    public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
+        where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
+
+    private static Span<TEntry> Entries(TreeNode* leaf) => TreeNode.Items<TEntry>(leaf);
+
+    private static Span<Branch> Branches(TreeNode* node) => TreeNode.Items<Branch>(node);
+
+    private static TEntry FirstOf(TreeNode* node, int index) => node->IsLeaf ? Entries(node)[index] : Branches(node)[index].First;
+
+    /// <summary>The first entry that is not less than the probe.</summary>
+    private static int EntryIndex<TProbe>(TreeNode* leaf, scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        var entries = (TEntry*)(leaf + 1);
+        int low = 0;
+        for (int high = leaf->Count; low < high;)
+        {
+            int middle = (low + high) >> 1;
+            (low, high) = probe.CompareTo(entries[middle]) > 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>The last branch whose first entry is not greater than the probe, or else the first branch.</summary>
+    private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        var branches = (Branch*)(node + 1);
+        int low = 1;
+        for (int high = node->Count; low < high;)
+        {
+            int middle = (low + high) >> 1;
+            (low, high) = probe.CompareTo(branches[middle].First) >= 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low - 1;
+    }
+
+    private static int ReadFrom<TProbe>(TreeNode* node, scoped TProbe probe, Span<TEntry> buffer)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        int count = 0;
+        if (node->IsLeaf)
+        {
+            Span<TEntry> entries = Entries(node)[EntryIndex(node, probe)..];
+            count = Math.Min(entries.Length, buffer.Length);
+            entries[..count].CopyTo(buffer);
+            return count;
+        }
+
+        for (int index = BranchIndex(node, probe); index < node->Count && count < buffer.Length; index++)
+        {
+            count += ReadFrom(Branches(node)[index].Node, probe, buffer[count..]);
+        }
+
+        return count;
+    }
+
+    /// <summary>The node is not full. Full children are split on the way down, so the tree is whole whenever memory is asked for.</summary>
+    private bool AddTo<TProbe>(TreeNode* node, TEntry entry, scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        if (node->IsLeaf)
+        {
+            int place = EntryIndex(node, probe);
+            if (place < node->Count && probe.CompareTo(Entries(node)[place]) == 0)
+            {
+                return false;
+            }
+
+            TreeNode.Insert(node, place, entry);
+            return true;
+        }
+
+        int index = BranchIndex(node, probe);
+        TreeNode* child = Branches(node)[index].Node;
+        if (child->IsFull)
+        {
+            // Ids and timestamps mostly ascend. Splitting in the middle would leave their nodes half empty for good.
+            int late = child->Count * 7 / 8;
+            Split(node, index, probe.CompareTo(FirstOf(child, late)) > 0 ? late : child->Count / 2);
+            index = BranchIndex(node, probe);
+        }
+
+        ref Branch branch = ref Branches(node)[index];
+        if (!AddTo(branch.Node, entry, probe))
+        {
+            return false;
+        }
+
+        branch.Count++;
+        branch.First = FirstOf(branch.Node, 0);
+        return true;
+    }
+
+    private void Split(TreeNode* parent, int index, int kept)
+    {
+        ref Branch left = ref Branches(parent)[index];
+        TreeNode* right = TreeNode.Create(heap, left.Node->ItemSize, left.Node->IsLeaf);
+        TreeNode.MoveTail(left.Node, kept, right);
+        long moved = right->IsLeaf ? right->Count : 0;
+        for (int i = 0; !right->IsLeaf && i < right->Count; i++)
+        {
+            moved += Branches(right)[i].Count;
+        }
+
+        left.Count -= moved;
+        TreeNode.Insert(parent, index + 1, new Branch { First = FirstOf(right, 0), Count = moved, Node = right });
+    }
+
+    private bool RemoveFrom<TProbe>(TreeNode* node, scoped TProbe probe)
+        where TProbe : IComparable<TEntry>, allows ref struct
+    {
+        if (node->IsLeaf)
+        {
+            int place = EntryIndex(node, probe);
+            if (place == node->Count || probe.CompareTo(Entries(node)[place]) != 0)
+            {
+                return false;
+            }
+
+            TreeNode.RemoveAt(node, place);
+            return true;
+        }
+
+        int index = BranchIndex(node, probe);
+        ref Branch branch = ref Branches(node)[index];
+        if (!RemoveFrom(branch.Node, probe))
+        {
+            return false;
+        }
+
+        if (--branch.Count == 0)
+        {
+            TreeNode.Free(branch.Node, heap);
+            TreeNode.RemoveAt(node, index);
+            return true;
+        }
+
+        branch.First = FirstOf(branch.Node, 0);
+        if (branch.Node->Count < branch.Node->Capacity / 2 && !TryMerge(node, index))
+        {
+            TryMerge(node, index - 1);
+        }
+
+        return true;
+    }
+
+    /// <summary>Joins a child and the next one if a quarter of the node stays free, so that the next entry does not split them again.</summary>
+    private bool TryMerge(TreeNode* parent, int index)
+    {
+        if (index < 0 || index + 1 == parent->Count)
+        {
+            return false;
+        }
+
+        ref Branch left = ref Branches(parent)[index];
+        Branch right = Branches(parent)[index + 1];
+        if (left.Node->Count + right.Node->Count > left.Node->Capacity * 3 / 4)
+        {
+            return false;
+        }
+
+        TreeNode.MoveTail(right.Node, 0, left.Node);
+        left.Count += right.Count;
+        TreeNode.Free(right.Node, heap);
+        TreeNode.RemoveAt(parent, index + 1);
+        return true;
+    }
+
+    private struct Branch
+    {
+        public TEntry First;
+        public long Count;
+        public TreeNode* Node;
+    }
+}

@@ -1,0 +1,114 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>Turns the texts and tags of a document into the sorted occurrences of terms.</summary>
+internal sealed unsafe class TermCollector(IndexDefinition definition, TextFields textFields, TermIndex terms)
+{
+    /// <summary>The distance of two values of one text field, so that no phrase spans them. Redis calls it MULTI_TEXT_SLOP.</summary>
+    public const int ValueGap = 100;
+
+    // Redis's MINSTEMLEN.
+    private const int StemmedLengthMin = 4;
+
+    private readonly StopWords _stopWords = StopWords.Of(definition);
+    private readonly ScratchBuffer _occurrences = new();
+    private readonly byte[] _name = new byte[TermName.LengthMax];
+    private readonly byte[] _token = new byte[TagSplitter.TagLengthMax];
+    private readonly byte[] _stem = new byte[Tokenizer.WordLengthMax];
+    private int _position;
+
+    /// <summary>Has every term that was added to the index, also if memory has run out.</summary>
+    public Span<ulong> Occurrences => new(_occurrences.Start, _occurrences.Length / sizeof(ulong));
+
+    public void Reset() => _occurrences.Reset();
+
+    /// <param name="texts">See <see cref="DocumentValues.Texts"/>.</param>
+    /// <param name="hash">Their hash.</param>
+    public TermSummary Collect(ReadOnlySpan<byte> texts, ulong hash)
+    {
+        _position = 0;
+        long length = 0;
+        int lastTextField = -1;
+        while (!texts.IsEmpty)
+        {
+            if (!DocumentValues.TakeText(ref texts, out int number, out ReadOnlySpan<byte> text))
+            {
+                Add(TermKind.Missing, number, default);
+            }
+            else if (definition.Fields[number] is TagField tagField)
+            {
+                foreach (ReadOnlySpan<byte> tag in new TagSplitter(text, tagField, _token))
+                {
+                    Add(TermKind.Tag, number, tag);
+                }
+            }
+            else
+            {
+                _position += number == lastTextField ? ValueGap - 1 : 0;
+                lastTextField = number;
+                length += AddWords((TextField)definition.Fields[number], text);
+            }
+        }
+
+        Occurrences.Sort();
+        return new TermSummary(hash, int.CreateSaturating(length), FrequencyMax());
+    }
+
+    /// <summary>Returns what the text adds to the document's length.</summary>
+    private long AddWords(TextField field, ReadOnlySpan<byte> text)
+    {
+        int bit = textFields.BitOf[field.Number];
+        int start = _position;
+        if (text.IsEmpty && field.IndexesEmpty)
+        {
+            Add(TermKind.Word, 0, default, ++_position, bit);
+        }
+
+        foreach (ReadOnlySpan<byte> word in new Tokenizer(text, _token))
+        {
+            if (_stopWords.Contains(word))
+            {
+                continue;
+            }
+
+            Add(TermKind.Word, 0, word, ++_position, bit);
+            if (field.NoStem || word.Length < StemmedLengthMin)
+            {
+                continue;
+            }
+
+            ReadOnlySpan<byte> stem = _stem.AsSpan(0, EnglishStemmer.Stem(word, _stem));
+            if (!stem.SequenceEqual(word))
+            {
+                Add(TermKind.Stem, 0, stem, _position, bit);
+            }
+        }
+
+        return (long)(_position - start) * textFields.CountPerWord(bit);
+    }
+
+    private void Add(TermKind kind, int field, ReadOnlySpan<byte> text, int position = 0, int textField = 0)
+    {
+        // The room comes first, so that no new term is left without a note of it.
+        byte* room = _occurrences.Reserve(sizeof(ulong));
+        Unsafe.WriteUnaligned(room, Occurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
+        _occurrences.Length += sizeof(ulong);
+    }
+
+    private int FrequencyMax()
+    {
+        int max = 0;
+        for (ReadOnlySpan<ulong> rest = Occurrences; !rest.IsEmpty;)
+        {
+            ReadOnlySpan<ulong> ofTerm = Occurrence.OfFirstTerm(rest);
+            max = Math.Max(max, Occurrence.IsInText(ofTerm[0]) ? textFields.FrequencyOf(ofTerm) : 0);
+            rest = rest[ofTerm.Length..];
+        }
+
+        return max;
+    }
+}

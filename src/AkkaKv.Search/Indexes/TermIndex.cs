@@ -1,0 +1,115 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Search.Indexes.Structures;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>
+/// The inverted index of words, stems and tags. The postings of all terms share one tree and take 8 bytes each, so a term with one document needs no list
+/// of its own. Frequencies and positions are in the documents' records.
+/// </summary>
+internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
+{
+    // The value is the term's number of documents.
+    private readonly NameTable<int> _names = new(heap, hasher);
+
+    // The blocks of words and tags in the order of their names, for patterns.
+    private readonly OrderedTree<nint> _order = new(heap);
+
+    public OrderedTree<ulong> Postings { get; } = new(heap);
+
+    /// <summary>Changes whenever a term comes or goes. Until then, what <see cref="Find"/> has said holds.</summary>
+    public long Version { get; private set; }
+
+    /// <summary>Number of words and stems.</summary>
+    public long WordCount { get; private set; }
+
+    public static ulong Posting(int term, int document) => ((ulong)term << 32) | (uint)document;
+
+    /// <summary>The id of a term, or -1.</summary>
+    public int Find(ReadOnlySpan<byte> name) => _names.Find(name);
+
+    public ReadOnlySpan<byte> NameOf(int term) => _names.NameOf(term);
+
+    public int DocumentsOf(int term) => term < 0 ? 0 : _names[term];
+
+    /// <summary>Finds or adds a term. The caller then gives it a posting, or calls <see cref="Remove"/>.</summary>
+    public int Intern(ReadOnlySpan<byte> name)
+    {
+        int term = _names.Find(name);
+        if (term >= 0)
+        {
+            return term;
+        }
+
+        term = _names.Add(name);
+        Version++;
+        try
+        {
+            if (TermName.KindOf(name) is TermKind.Word or TermKind.Tag)
+            {
+                _order.Add((nint)_names.Ids[term], new NameProbe(name));
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            _names.Remove(term);
+            throw;
+        }
+
+        WordCount += TermName.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        return term;
+    }
+
+    public void Add(int term, int document)
+    {
+        long before = Postings.Count;
+        Postings.Add(Posting(term, document), Posting(term, document));
+        _names[term] += (int)(Postings.Count - before);
+    }
+
+    /// <summary>Removes a posting and, with its last one, the term. Either may be gone already.</summary>
+    public void Remove(int term, int document)
+    {
+        if (_names.Ids[term] == null)
+        {
+            return;
+        }
+
+        long before = Postings.Count;
+        Postings.Remove(Posting(term, document));
+        if ((_names[term] -= (int)(before - Postings.Count)) > 0)
+        {
+            return;
+        }
+
+        ReadOnlySpan<byte> name = NameOf(term);
+        WordCount -= TermName.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        _order.Remove(new NameProbe(name));
+        _names.Remove(term);
+        Version++;
+    }
+
+    /// <summary>Copies the ids of the first words or tags whose names are not less than <paramref name="from"/>, and returns their number.</summary>
+    public int ReadTerms(ReadOnlySpan<byte> from, Span<int> terms)
+    {
+        Span<nint> blocks = stackalloc nint[terms.Length];
+        int count = _order.Read(new NameProbe(from), blocks);
+        for (int i = 0; i < count; i++)
+        {
+            terms[i] = NameTable<int>.IdOf(new EntryBlock((byte*)blocks[i]));
+        }
+
+        return count;
+    }
+
+    public bool MaintainSome() => _names.ResizeSome();
+
+    private readonly ref struct NameProbe(ReadOnlySpan<byte> name) : IComparable<nint>
+    {
+        private readonly ReadOnlySpan<byte> _name = name;
+
+        public int CompareTo(nint block) => _name.SequenceCompareTo(new EntryBlock((byte*)block).Key);
+    }
+}

@@ -1,0 +1,49 @@
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>The text fields of a schema by their bit numbers, as occurrences and queries name them.</summary>
+internal sealed class TextFields
+{
+    // Keeps sums of frequencies far from overflowing.
+    private const int CountPerWordMax = 1 << 20;
+
+    private readonly TextField[] _fields;
+    private readonly int[] _countsPerWord;
+
+    public TextFields(IndexDefinition definition)
+    {
+        _fields = [.. definition.Fields.OfType<TextField>()];
+
+        // Redis counts a word a whole number of times, and at least once.
+        _countsPerWord = [.. _fields.Select(field => (int)Math.Clamp(field.Weight, 1, CountPerWordMax))];
+        BitOf = new int[definition.Fields.Count];
+        for (int bit = 0; bit < _fields.Length; bit++)
+        {
+            BitOf[_fields[bit].Number] = bit;
+            Stemmed |= _fields[bit].NoStem ? 0 : UInt128.One << bit;
+        }
+    }
+
+    /// <summary>The bit number of a text field, by its number in the schema.</summary>
+    public int[] BitOf { get; }
+
+    /// <summary>The bits of the fields without NOSTEM.</summary>
+    public UInt128 Stemmed { get; }
+
+    public int NumberOf(int bit) => _fields[bit].Number;
+
+    public int CountPerWord(int bit) => _countsPerWord[bit];
+
+    /// <summary>How often words occur, each counted with its field's weight.</summary>
+    public int FrequencyOf(ReadOnlySpan<ulong> occurrences)
+    {
+        long frequency = 0;
+        foreach (ulong occurrence in occurrences)
+        {
+            frequency += _countsPerWord[Occurrence.TextFieldOf(occurrence)];
+        }
+
+        return int.CreateSaturating(frequency);
+    }
+}

@@ -1,0 +1,114 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Indexes.Structures;
+
+namespace AkkaKv.Search.Matching;
+
+/// <summary>
+/// Documents among which are all that match a condition. Each is tested before it counts, so a source may name too many, name one twice, or be out of date.
+/// It must only not miss a document that stays as it is.
+/// </summary>
+/// <param name="Count">About how many there are.</param>
+/// <param name="Documents">Ids, with a <see cref="Pause"/> where the source has worked for a step without finding one.</param>
+/// <param name="IsDistinct">Whether no id comes twice.</param>
+internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsDistinct = false)
+{
+    public const int Pause = -1;
+
+    private const int BatchLength = 128;
+
+    // A descent into a tree, in the units of a step.
+    private const int SeekUnits = 16;
+
+    public static CandidateSource Nothing { get; } = new(0, [], IsDistinct: true);
+
+    public static CandidateSource Everything(DocumentTable documents) => new(documents.Count, ReadAll(documents), IsDistinct: true);
+
+    /// <param name="index">The index.</param>
+    /// <param name="terms">Ids of terms. That of a term stays valid as long as one of its documents stays as it is.</param>
+    /// <param name="count">The sum of their documents.</param>
+    /// <param name="meter">The query's work.</param>
+    public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, StepMeter meter) =>
+        new(count, ReadPostings(index.Postings, terms, meter), IsDistinct: terms.Count <= 1);
+
+    /// <summary>The documents with a number between two, both included.</summary>
+    public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, StepMeter meter)
+    {
+        meter.Add(2 * SeekUnits);
+        long count = tree.Rank(new NumberEntry(max, int.MaxValue)) - tree.Rank(new NumberEntry(min, 0));
+        return count <= 0 ? Nothing : new(count, ReadRange(tree, min, max, (int)Math.Min(count + 1, BatchLength)));
+    }
+
+    public static CandidateSource Union(List<CandidateSource> sources)
+    {
+        sources.RemoveAll(source => source.Count == 0);
+        return sources.Count == 1 ? sources[0] : new(sources.Sum(source => source.Count), sources.SelectMany(source => source.Documents));
+    }
+
+    /// <summary>The documents that a sliced search reports.</summary>
+    public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<Step>> search) => new(count, ReadSearch(search));
+
+    private static IEnumerable<int> ReadAll(DocumentTable documents)
+    {
+        // Later ids belong to new documents. Without an end, a query could chase a writer for ever.
+        int end = documents.IdEnd;
+        for (int document = documents.Next(0); document >= 0 && document < end; document = documents.Next(document + 1))
+        {
+            yield return document;
+        }
+    }
+
+    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, StepMeter meter)
+    {
+        ulong[] batch = new ulong[BatchLength];
+        foreach (int term in terms)
+        {
+            ulong end = TermIndex.Posting(term + 1, 0);
+            int count = BatchLength;
+            for (ulong from = TermIndex.Posting(term, 0); count == BatchLength && from < end; from = batch[^1] + 1)
+            {
+                count = postings.Read(from, batch);
+                if (meter.EndsStep(SeekUnits))
+                {
+                    yield return Pause;
+                }
+
+                for (int i = 0; i < count && batch[i] < end; i++)
+                {
+                    yield return (int)(uint)batch[i];
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<int> ReadRange(OrderedTree<NumberEntry> tree, double min, double max, int batchLength)
+    {
+        var batch = new NumberEntry[batchLength];
+        int count = batchLength;
+        for (var from = new NumberEntry(min, 0); count == batchLength && from.Value <= max; from = new(batch[^1].Value, batch[^1].Document + 1))
+        {
+            count = tree.Read(from, batch);
+            for (int i = 0; i < count && batch[i].Value <= max; i++)
+            {
+                yield return batch[i].Document;
+            }
+        }
+    }
+
+    private static IEnumerable<int> ReadSearch(Func<Action<int>, IEnumerable<Step>> search)
+    {
+        Queue<int> found = [];
+        using IEnumerator<Step> steps = search(found.Enqueue).GetEnumerator();
+        for (bool hasMore = true; hasMore;)
+        {
+            hasMore = steps.MoveNext();
+            while (found.TryDequeue(out int document))
+            {
+                yield return document;
+            }
+
+            yield return Pause;
+        }
+    }
+}

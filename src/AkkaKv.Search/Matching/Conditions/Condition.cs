@@ -1,0 +1,96 @@
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>How costly it is to test a condition or to find its candidates. A conjunction starts with the cheapest.</summary>
+internal enum Effort
+{
+    Lookup,
+    Pattern,
+    Vector,
+}
+
+/// <summary>
+/// A node of a query, ready to run. It names its candidates, and tests any one document against that document's record. What is asked after
+/// <see cref="Test"/> is about the same document, and only if it has matched.
+/// </summary>
+internal abstract class Condition(MatchContext context, double weight)
+{
+    /// <summary>The result of the last test.</summary>
+    public bool IsMatch { get; private set; }
+
+    /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>
+    public CandidateSource? Candidates { get; protected set; }
+
+    public virtual Effort Effort => Effort.Lookup;
+
+    protected MatchContext Context => context;
+
+    protected double Weight => weight;
+
+    public static Condition Of(QueryNode node, MatchContext context) => node switch
+    {
+        AllNode => new AllCondition(context, node.Weight),
+        NothingNode => new OrCondition(context, node.Weight, []),
+        AndNode and => new AndCondition(context, and, [.. and.Children.Select(child => Of(child, context))]),
+        OrNode or => new OrCondition(context, node.Weight, [.. or.Children.Select(child => Of(child, context))]),
+        NotNode not => new NotCondition(context, Of(not.Child, context)),
+        OptionalNode optional => new OptionalCondition(context, node.Weight, Of(optional.Child, context)),
+        WordNode word => OfWord(word, context),
+        TagNode tag => new OrCondition(context, node.Weight, [.. tag.Patterns.Select(pattern => OfTag(tag, pattern, context))]),
+        RangeNode range => new RangeCondition(context, range),
+        CircleNode circle => new CircleCondition(context, circle),
+        VectorRangeNode range => new VectorRangeCondition(context, range),
+        MissingNode missing => new MissingCondition(context, missing),
+        KeysNode keys => new KeysCondition(context, keys),
+        _ => throw new ArgumentException($"{node.GetType().Name} cannot be matched.", nameof(node)),
+    };
+
+    public bool Test() => IsMatch = Evaluate();
+
+    /// <summary>Sets <see cref="Candidates"/>. It may give up if they are more than <paramref name="limit"/>, because there is a better source then.</summary>
+    public virtual IEnumerable<Step> Plan(long limit) => [];
+
+    public virtual double Score() => 0;
+
+    /// <summary>Adds the positions of the words that have matched, in any order.</summary>
+    public virtual void AddPositions(List<int> positions)
+    {
+    }
+
+    /// <summary>See <see cref="Proximity.DistanceOf"/>.</summary>
+    public virtual int WordDistance() => 1;
+
+    /// <summary>Sets the distances of the vector ranges that have matched.</summary>
+    public virtual void AddDistances(string[] names, double[] distances)
+    {
+    }
+
+    /// <summary>Shows the ids of the terms whose rarity can count in a score.</summary>
+    public virtual IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
+
+    protected abstract bool Evaluate();
+
+    /// <summary>A word with a stem is found as itself, in words that have this stem, and as the stem.</summary>
+    private static Condition OfWord(WordNode node, MatchContext context)
+    {
+        if (node.Pattern.Kind != PatternKind.Exact)
+        {
+            return new WordPatternCondition(context, node);
+        }
+
+        Condition Form(TermKind kind, byte[] text, UInt128 fields) => new WordCondition(context, node.Weight, TermName.Of(kind, 0, text), fields);
+
+        Condition word = Form(TermKind.Word, node.Pattern.Text, node.Fields);
+        UInt128 stemmed = node.Fields & context.Index.TextFields.Stemmed;
+        return node.Stem is not { } stem || stemmed == 0 ? word
+            : stem.AsSpan().SequenceEqual(node.Pattern.Text) ? new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed)])
+            : new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed), Form(TermKind.Word, stem, stemmed)]);
+    }
+
+    private static Condition OfTag(TagNode node, TermPattern pattern, MatchContext context) => pattern.Kind == PatternKind.Exact
+        ? new TagCondition(context, node.Field, pattern.Text)
+        : new TagPatternCondition(context, node.Field, pattern);
+}

@@ -1,0 +1,221 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>The document has one term.</summary>
+internal abstract class TermCondition(MatchContext context, double weight, byte[] name) : Condition(context, weight)
+{
+    private long _termsVersion = -1;
+    private double? _rarity;
+
+    /// <summary>The id, or -1. A term can come and go during the query, and another can get its id.</summary>
+    protected int Term
+    {
+        get
+        {
+            if (_termsVersion != Context.Terms.Version)
+            {
+                (field, _termsVersion) = (Context.Terms.Find(name), Context.Terms.Version);
+            }
+
+            return field;
+        }
+    }
+
+    protected ReadOnlySpan<ulong> Occurrences => Occurrence.Find(Context.Record.Occurrences, Term);
+
+    protected double Rarity => _rarity ??= Context.Scoring.RarityOf(Term);
+
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        Candidates = Term < 0 ? CandidateSource.Nothing : CandidateSource.OfTerms(Context.Terms, [Term], Context.Terms.DocumentsOf(Term), Context.Meter);
+        return [];
+    }
+
+    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit)
+    {
+        if (Term >= 0)
+        {
+            visit(Term);
+        }
+
+        if (Context.Meter.EndsStep(4))
+        {
+            yield return default;
+        }
+    }
+}
+
+/// <summary>A word or a stem in one of some text fields.</summary>
+internal sealed class WordCondition(MatchContext context, double weight, byte[] name, UInt128 fields) : TermCondition(context, weight, name)
+{
+    public override double Score() => Context.ScoreOfWord(Weight, Rarity, Occurrences);
+
+    public override void AddPositions(List<int> positions) => Context.AddPositions(fields, Occurrences, positions);
+
+    protected override bool Evaluate() => Context.IsAnyIn(fields, Occurrences);
+}
+
+internal sealed class TagCondition(MatchContext context, TagField field, byte[] tag)
+    : TermCondition(context, weight: 1, TermName.Of(TermKind.Tag, field.Number, tag))
+{
+    public override double Score() => Context.Scoring.OfTerm(Weight, Rarity, 1, Context.Record);
+
+    protected override bool Evaluate()
+    {
+        Context.Spend(1);
+        return !Occurrences.IsEmpty && !Context.HasExpired(field.Number);
+    }
+}
+
+internal sealed class MissingCondition(MatchContext context, MissingNode node)
+    : TermCondition(context, node.Weight, TermName.Of(TermKind.Missing, node.Field.Number, default))
+{
+    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
+
+    protected override bool Evaluate()
+    {
+        Context.Spend(1);
+        return !Occurrences.IsEmpty && (Context.Record.ExpiryOf(node.Field.Number) == Database.NoExpiry || Context.HasExpired(node.Field.Number));
+    }
+}
+
+/// <summary>
+/// The document has a term that a pattern selects. The test compares the document's own terms with the pattern, so it needs no expansion: that only serves to
+/// find candidates, and is given up if there is a cheaper way.
+/// </summary>
+internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : Condition(context, weight)
+{
+    /// <summary>If a pattern selects more terms, all documents are tested.</summary>
+    public const int TermsMax = 1 << 18;
+
+    // Testing a candidate costs about as much as looking at so many terms.
+    private const int TermsPerCandidate = 8;
+
+    public override Effort Effort => Effort.Pattern;
+
+    protected TermExpansion Expansion => expansion;
+
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        List<int> terms = [];
+        long documents = 0, visited = 0;
+        bool IsWorthIt() => terms.Count <= TermsMax && documents <= limit && visited / TermsPerCandidate <= limit;
+        bool Visit(int term, bool isSelected)
+        {
+            visited++;
+            if (isSelected)
+            {
+                terms.Add(term);
+                documents += Context.Terms.DocumentsOf(term);
+            }
+
+            return IsWorthIt();
+        }
+
+        foreach (Step step in expansion.Run(Context.Terms, Context.Meter, Visit))
+        {
+            yield return step;
+        }
+
+        Candidates = IsWorthIt() ? CandidateSource.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
+    }
+
+    /// <summary>Takes terms from the front of <paramref name="rest"/> up to the first that is selected, and returns its occurrences; none at the end.</summary>
+    protected ReadOnlySpan<ulong> TakeSelected(scoped ref ReadOnlySpan<ulong> rest, bool isInText)
+    {
+        while (!rest.IsEmpty)
+        {
+            ReadOnlySpan<ulong> occurrences = Occurrence.OfFirstTerm(rest);
+            rest = rest[occurrences.Length..];
+            ReadOnlySpan<byte> name = Occurrence.IsInText(occurrences[0]) == isInText ? Context.Terms.NameOf(Occurrence.TermOf(occurrences[0])) : default;
+            Context.Spend(name.IsEmpty ? 1 : expansion.UnitsOf(name));
+            if (expansion.Selects(name))
+            {
+                return occurrences;
+            }
+        }
+
+        return default;
+    }
+}
+
+internal sealed class WordPatternCondition(MatchContext context, WordNode node)
+    : PatternCondition(context, node.Weight, new TermExpansion(TermKind.Word, 0, node.Pattern))
+{
+    // Where the words that have matched are among the record's occurrences.
+    private readonly List<Range> _words = [];
+    private readonly List<double> _scores = [];
+
+    public override double Score()
+    {
+        _scores.Clear();
+        foreach (Range word in _words)
+        {
+            ReadOnlySpan<ulong> occurrences = Context.Record.Occurrences[word];
+            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(Occurrence.TermOf(occurrences[0])), occurrences));
+        }
+
+        // The order of terms differs between servers, and would show in the last digit of the sum.
+        Context.Spend(8L * _scores.Count);
+        _scores.Sort();
+        double sum = 0;
+        foreach (double score in _scores)
+        {
+            sum = Context.Scoring.AddAlternative(sum, score);
+        }
+
+        return Weight * sum;
+    }
+
+    public override void AddPositions(List<int> positions)
+    {
+        foreach (Range word in _words)
+        {
+            Context.AddPositions(node.Fields, Context.Record.Occurrences[word], positions);
+        }
+    }
+
+    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
+    {
+        if (isSelected)
+        {
+            visit(term);
+        }
+
+        return true;
+    });
+
+    protected override bool Evaluate()
+    {
+        _words.Clear();
+        ReadOnlySpan<ulong> rest = Context.Record.Occurrences;
+        int length = rest.Length;
+        while (TakeSelected(ref rest, isInText: true) is { IsEmpty: false } word)
+        {
+            if (Context.IsAnyIn(node.Fields, word))
+            {
+                _words.Add((length - rest.Length - word.Length)..(length - rest.Length));
+            }
+        }
+
+        return _words.Count > 0;
+    }
+}
+
+/// <summary>Scores as <c>*</c> does. Tags are often unique, and shards would have to exchange all that it selects to score each by its rarity.</summary>
+internal sealed class TagPatternCondition(MatchContext context, TagField field, TermPattern pattern)
+    : PatternCondition(context, weight: 1, new TermExpansion(TermKind.Tag, field.Number, pattern))
+{
+    public override double Score() => Context.Scoring.OfTerm(Weight, 1, 1, Context.Record);
+
+    protected override bool Evaluate()
+    {
+        ReadOnlySpan<ulong> rest = Context.Record.Occurrences;
+        return !Context.HasExpired(field.Number) && !TakeSelected(ref rest, isInText: false).IsEmpty;
+    }
+}

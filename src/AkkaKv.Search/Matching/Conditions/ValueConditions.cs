@@ -1,0 +1,135 @@
+using AkkaKv.Keyspace.Geo;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Vectors;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>One of the numbers that a NUMERIC or GEO field has in the document is accepted.</summary>
+internal abstract class NumberCondition(MatchContext context, double weight, FieldDefinition field, int unitsPerNumber) : Condition(context, weight)
+{
+    public override double Score() => Context.Scoring.OfValue(Weight, Context.Record);
+
+    protected CandidateSource Between(double min, double max) =>
+        Context.Index.Inverted.NumbersOf(field) is { } tree ? CandidateSource.OfRange(tree, min, max, Context.Meter) : CandidateSource.Nothing;
+
+    protected abstract bool Accepts(double number);
+
+    protected override bool Evaluate()
+    {
+        ReadOnlySpan<double> numbers = field.IsNotIndexed || Context.HasExpired(field.Number) ? default : Context.Record.NumbersOf(field.Number);
+        Context.Spend(1 + ((long)numbers.Length * unitsPerNumber / 8));
+        foreach (double number in numbers)
+        {
+            if (Accepts(number))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
+
+internal sealed class RangeCondition(MatchContext context, RangeNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 1)
+{
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        Candidates = Between(node.ExcludesMin ? Math.BitIncrement(node.Min) : node.Min, node.ExcludesMax ? Math.BitDecrement(node.Max) : node.Max);
+        return [];
+    }
+
+    protected override bool Accepts(double number) =>
+        (node.ExcludesMin ? number > node.Min : number >= node.Min) && (node.ExcludesMax ? number < node.Max : number <= node.Max);
+}
+
+/// <summary>As in Redis, a point counts as the middle of its cell, which is less than a metre wide.</summary>
+internal sealed class CircleCondition(MatchContext context, CircleNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 24)
+{
+    private readonly GeoPoint _center = new(node.Longitude, node.Latitude);
+
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        Candidates = CandidateSource.Union(GeoCover.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
+        return [];
+    }
+
+    protected override bool Accepts(double number) => GeoMath.Distance(_center, GeoCell.OfScore(number).Center) <= node.RadiusMeters;
+}
+
+internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
+{
+    // How many vectors are in the range is not known before the search. A filter that leaves less than this share of them is read instead of the graph.
+    private const int GraphShare = 16;
+
+    private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);
+
+    // The radius has the precision of the distances, as in the search.
+    private readonly double _radius = node.Field.Type == VectorType.Float64 ? node.Radius : (float)node.Radius;
+    private double _distance;
+
+    public override Effort Effort => Effort.Vector;
+
+    /// <summary>What one distance costs, in the units of a step.</summary>
+    public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
+
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        int count = _query.Index.Count;
+        long estimate = _query.Index.GraphCount > count / 2 ? (count + GraphShare - 1) / GraphShare : count;
+        Candidates = CandidateSource.OfSearch(estimate, found => _query.Within(node.Radius, node.Epsilon, filter: null, hit =>
+        {
+            found(hit.Document);
+            return true;
+        }));
+        return [];
+    }
+
+    public override double Score() => Context.Scoring.OfValue(Weight, Context.Record);
+
+    public override void AddDistances(string[] names, double[] distances)
+    {
+        if (node.DistanceName is { } name)
+        {
+            distances[Array.IndexOf(names, name)] = _distance;
+        }
+    }
+
+    protected override bool Evaluate()
+    {
+        Context.Spend(UnitsOf(node.Field));
+        return !Context.HasExpired(node.Field.Number) && (_distance = _query.DistanceTo(Context.Document)) <= _radius;
+    }
+}
+
+/// <summary>INKEYS.</summary>
+internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
+{
+    private DocumentSet _documents = new();
+
+    public override IEnumerable<Step> Plan(long limit)
+    {
+        _documents = new DocumentSet();
+        List<int> documents = [];
+        foreach (byte[] key in node.Keys)
+        {
+            // A retired id is left out, because it may go to another key during this query.
+            int document = Context.Index.Documents.Find(key);
+            if (Context.Index.Documents.RecordOf(document).Exists && _documents.Add(document))
+            {
+                documents.Add(document);
+            }
+
+            if (Context.Meter.EndsStep(8 + (key.Length / 128)))
+            {
+                yield return default;
+            }
+        }
+
+        Candidates = new CandidateSource(documents.Count, documents, IsDistinct: true);
+    }
+
+    protected override bool Evaluate() => _documents.Contains(Context.Document);
+}

@@ -1,0 +1,89 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Indexes;
+
+namespace AkkaKv.Search.Matching;
+
+/// <summary>What the conditions of one query share, and the document that they are testing.</summary>
+internal sealed class MatchContext
+{
+    /// <summary>A document is tested within one step, so that it cannot change meanwhile. This bounds that step to some tens of milliseconds.</summary>
+    public const int UnitsPerDocumentMax = 1 << 20;
+
+    public MatchContext(SearchIndex index, long nowMs, Scorer scorer)
+    {
+        Index = index;
+        NowMs = nowMs;
+        Statistics = new TextStatistics(index);
+        Scoring = new Scoring(scorer, Statistics);
+    }
+
+    public SearchIndex Index { get; }
+
+    public TermIndex Terms => Index.Inverted.Terms;
+
+    public long NowMs { get; }
+
+    public TextStatistics Statistics { get; }
+
+    public Scoring Scoring { get; }
+
+    public StepMeter Meter { get; } = new();
+
+    public int Document { get; private set; }
+
+    /// <summary>Valid until the end of the step.</summary>
+    public DocumentRecord Record { get; private set; }
+
+    /// <summary>The work on this document so far.</summary>
+    public long Units { get; private set; }
+
+    public void TurnTo(int document, DocumentRecord record) => (Document, Record, Units) = (document, record, 0);
+
+    public void Spend(long units)
+    {
+        if ((Units += units) > UnitsPerDocumentMax)
+        {
+            throw new SearchException("The query takes too long for one large document. Use fewer patterns or phrases");
+        }
+    }
+
+    public bool HasExpired(int field) => Record.HasExpiringFields && Record.HasExpired(field, NowMs);
+
+    /// <summary>Whether a word is in one of some text fields, and that field has not expired.</summary>
+    public bool IsIn(UInt128 fields, ulong occurrence)
+    {
+        int bit = Occurrence.TextFieldOf(occurrence);
+        return ((ulong)(fields >> bit) & 1) != 0 && !HasExpired(Index.TextFields.NumberOf(bit));
+    }
+
+    public bool IsAnyIn(UInt128 fields, ReadOnlySpan<ulong> occurrences)
+    {
+        int count = 0;
+        while (count < occurrences.Length && !IsIn(fields, occurrences[count]))
+        {
+            count++;
+        }
+
+        Spend(2 + (count / 8));
+        return count < occurrences.Length;
+    }
+
+    public void AddPositions(UInt128 fields, ReadOnlySpan<ulong> occurrences, List<int> positions)
+    {
+        Spend(occurrences.Length / 4);
+        foreach (ulong occurrence in occurrences)
+        {
+            if (IsIn(fields, occurrence))
+            {
+                positions.Add(Occurrence.PositionOf(occurrence));
+            }
+        }
+    }
+
+    /// <summary>As in Redis, a word that is found counts with its occurrences in all fields, also those that the query does not name.</summary>
+    public double ScoreOfWord(double weight, double rarity, ReadOnlySpan<ulong> occurrences)
+    {
+        Spend(2 + (occurrences.Length / 16));
+        return Scoring.OfTerm(weight, rarity, Index.Definition.NoFrequencies ? 1 : Index.TextFields.FrequencyOf(occurrences), Record);
+    }
+}

@@ -1,0 +1,122 @@
+using AkkaKv.Search.Matching.Conditions;
+
+namespace AkkaKv.Search.Matching;
+
+/// <summary>Compares the positions of the words with which some conditions have matched. Conditions without words are left out.</summary>
+internal sealed class Proximity(MatchContext context)
+{
+    private readonly List<int> _positions = [];
+
+    // For each condition, what is left of its ascending positions.
+    private readonly List<(int Next, int End)> _runs = [];
+
+    /// <summary>Whether each condition has a word such that at most <paramref name="slop"/> other words lie between them all.</summary>
+    public bool IsWithin(Condition[] conditions, int slop, bool isInOrder)
+    {
+        Gather(conditions);
+        return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop) : IsWithinInAnyOrder(slop));
+    }
+
+    /// <summary>What Redis divides some scores by: the root of the summed squares of the least distances in the first pair of conditions, the second, and so on.</summary>
+    public int DistanceOf(Condition[] conditions)
+    {
+        Gather(conditions);
+        double squares = 0;
+        for (int i = 0; i + 1 < _runs.Count; i += 2)
+        {
+            int least = int.MaxValue;
+            for (int a = _runs[i].Next, b = _runs[i + 1].Next; least > 1 && a < _runs[i].End && b < _runs[i + 1].End;)
+            {
+                least = Math.Min(least, Math.Abs(_positions[a] - _positions[b]));
+                (a, b) = _positions[a] < _positions[b] ? (a + 1, b) : (a, b + 1);
+            }
+
+            squares += (double)least * least;
+        }
+
+        return squares > 0 ? (int)Math.Sqrt(squares) : Math.Max(conditions.Count(condition => condition.IsMatch) - 1, 1);
+    }
+
+    private void Gather(Condition[] conditions)
+    {
+        _positions.Clear();
+        _runs.Clear();
+        foreach (Condition condition in conditions)
+        {
+            int start = _positions.Count;
+            if (condition.IsMatch)
+            {
+                condition.AddPositions(_positions);
+            }
+
+            if (_positions.Count > start)
+            {
+                context.Spend(1 + ((_positions.Count - start) / 2));
+                _positions.Sort(start, _positions.Count - start, null);
+                _runs.Add((start, _positions.Count));
+            }
+        }
+    }
+
+    /// <summary>As in Redis, one word may serve two neighbouring conditions.</summary>
+    private bool IsWithinInOrder(int slop)
+    {
+        for (int first = _runs[0].Next; first < _runs[0].End; first++)
+        {
+            int last = _positions[first], between = 0, i = 1;
+            for (; i < _runs.Count && between <= slop; i++)
+            {
+                (int next, int end) = _runs[i];
+                while (next < end && _positions[next] < last)
+                {
+                    next++;
+                }
+
+                if (next == end)
+                {
+                    return false;
+                }
+
+                _runs[i] = (next, end);
+                between += _positions[next] - last - 1;
+                last = _positions[next];
+            }
+
+            context.Spend(i / 4);
+            if (between <= slop)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Moves a window over the text by always advancing its first word. One word alone is no match.</summary>
+    private bool IsWithinInAnyOrder(int slop)
+    {
+        while (true)
+        {
+            int lowest = 0, max = 0;
+            for (int i = 0; i < _runs.Count; i++)
+            {
+                lowest = _positions[_runs[i].Next] < _positions[_runs[lowest].Next] ? i : lowest;
+                max = Math.Max(max, _positions[_runs[i].Next]);
+            }
+
+            context.Spend(_runs.Count / 4);
+            (int next, int end) = _runs[lowest];
+            if (max > _positions[next] && max - _positions[next] - (_runs.Count - 1) <= slop)
+            {
+                return true;
+            }
+
+            if (next + 1 == end)
+            {
+                return false;
+            }
+
+            _runs[lowest] = (next + 1, end);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using AkkaKv.Search.Indexes;
+
+namespace AkkaKv.Search.Matching;
+
+/// <summary>The formulas of the scorers. Where Redis computes with floats, so do they, because clients see all digits.</summary>
+internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
+{
+    private const float K1 = 1.2f;
+    private const float B = 0.75f;
+    private const float OldB = 0.5f;
+
+    // Redis's BM25STD_TANH_FACTOR.
+    private const double TanhStretch = 4;
+
+    public Scorer Scorer => scorer;
+
+    /// <summary>Whether the score falls with the distance between the words.</summary>
+    public bool UsesDistance => scorer is Scorer.Bm25 or Scorer.TfIdf or Scorer.TfIdfDocNorm;
+
+    private bool IsOkapi => scorer is Scorer.Bm25Std or Scorer.Bm25StdTanh;
+
+    /// <summary>The inverse document frequency of a term of the index.</summary>
+    public double RarityOf(int term)
+    {
+        long count = statistics.DocumentsOf(term), all = Math.Max(statistics.Documents, count);
+        return IsOkapi ? Math.Log(1f + ((all - count + 0.5f) / (count + 0.5f))) : Math.ILogB(1 + ((all + 1.0) / count));
+    }
+
+    /// <summary>What a term adds that occurs <paramref name="frequency"/> times. <c>*</c> counts as a term with a rarity and a frequency of 1.</summary>
+    public double OfTerm(double weight, double rarity, double frequency, DocumentRecord record)
+    {
+        double average = statistics.AverageLength;
+
+        // Without any text, every document has the average length.
+        double relativeLength = average > 0 ? B * record.Summary.Length / average : B;
+        return scorer switch
+        {
+            _ when IsOkapi => weight * rarity * frequency * (K1 + 1) / (frequency + (K1 * (1 - B + relativeLength))),
+            Scorer.Bm25 => weight * rarity * frequency / (frequency + (K1 * (1 - OldB + (OldB * average)))),
+            Scorer.DisMax => weight * frequency,
+            _ => weight * frequency * rarity,
+        };
+    }
+
+    /// <summary>What a condition on a number, a point or a vector adds.</summary>
+    public double OfValue(double weight, DocumentRecord record) => IsOkapi ? 0 : OfTerm(weight, 1, 1, record);
+
+    /// <summary>Adds an alternative that matches to the others.</summary>
+    public double AddAlternative(double sum, double score) => scorer == Scorer.DisMax ? Math.Max(sum, score) : sum + score;
+
+    /// <summary>A document's score from that of the query's conditions and the distance between their words.</summary>
+    public double OfDocument(double sum, int distance, DocumentRecord record)
+    {
+        int norm = scorer == Scorer.TfIdf ? record.Summary.FrequencyMax : record.Summary.Length;
+        double score = scorer switch
+        {
+            Scorer.Bm25Std => record.Score * sum,
+            Scorer.Bm25StdTanh => Math.Tanh(record.Score * sum / TanhStretch),
+            Scorer.Bm25 => record.Score * sum / distance,
+            Scorer.TfIdf or Scorer.TfIdfDocNorm => norm == 0 ? 0 : record.Score * sum / norm / distance,
+            Scorer.DisMax => sum,
+            _ => record.Score,
+        };
+
+        // Weights can overflow, and an infinite one times 0 would have no place in an order.
+        return double.IsNaN(score) ? 0 : score;
+    }
+}

@@ -1,0 +1,83 @@
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Matching;
+
+/// <summary>Finds the words or tags of an index that a pattern selects.</summary>
+internal sealed class TermExpansion
+{
+    private const int BatchLength = 32;
+
+    private readonly TermPattern _pattern;
+
+    // All names that can match start with this.
+    private readonly byte[] _prefix;
+
+    public TermExpansion(TermKind kind, int field, TermPattern pattern)
+    {
+        _pattern = pattern;
+        int fixedLength = pattern.Kind switch
+        {
+            PatternKind.Prefix => pattern.Text.Length,
+            PatternKind.Wildcard => pattern.Text.AsSpan().IndexOfAny("*?\\"u8) is >= 0 and int first ? first : pattern.Text.Length,
+            _ => 0,
+        };
+        _prefix = TermName.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
+    }
+
+    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[TermName.HeadLength..]);
+
+    /// <summary>What <see cref="Selects"/> costs, in the units of a step.</summary>
+    public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
+    {
+        PatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),
+        PatternKind.Wildcard => 2 + (name.Length * _pattern.Text.Length / 64),
+        _ => 2 + (name.Length / 128),
+    };
+
+    /// <summary>Shows each term that might match to <paramref name="visit"/>, with whether it does, until that returns false.</summary>
+    public IEnumerable<Step> Run(TermIndex terms, StepMeter meter, Func<int, bool, bool> visit)
+    {
+        for (byte[]? from = _prefix; from is not null;)
+        {
+            from = VisitSome(terms, from, meter, visit, out bool endsStep);
+            if (endsStep)
+            {
+                yield return default;
+            }
+        }
+    }
+
+    /// <summary>Returns the name to go on with, because ids do not last beyond a step; null at the end.</summary>
+    private byte[]? VisitSome(TermIndex terms, byte[] from, StepMeter meter, Func<int, bool, bool> visit, out bool endsStep)
+    {
+        Span<int> batch = stackalloc int[BatchLength];
+        int count = terms.ReadTerms(from, batch);
+        endsStep = meter.EndsStep(BatchLength);
+        for (int i = 0; i < count; i++)
+        {
+            ReadOnlySpan<byte> name = terms.NameOf(batch[i]);
+            if (!name.StartsWith(_prefix))
+            {
+                return null;
+            }
+
+            if (endsStep || i == BatchLength - 1)
+            {
+                return name.ToArray();
+            }
+
+            if (!visit(batch[i], Selects(name)))
+            {
+                return null;
+            }
+
+            endsStep = meter.EndsStep(UnitsOf(name));
+        }
+
+        return null;
+    }
+}
