@@ -1,0 +1,36 @@
+namespace AkkaKv.Search.Aggregation;
+
+/// <summary>The limits of FT.AGGREGATE beside those of its expressions.</summary>
+internal static class AggregateLimits
+{
+    /// <summary>What one query holds of rows, groups and reducers; also the size of its reply, or of one shard's part.</summary>
+    public const long QueryBytesMax = 256 * 1024 * 1024;
+
+    /// <summary>One row, which is copied in one step.</summary>
+    public const int RowBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>The words of all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses.</summary>
+    public const int PipelineWordsMax = 8192;
+
+    /// <summary>The bytes of those words. The request is parsed in one step.</summary>
+    public const int PipelineBytesMax = 1024 * 1024;
+
+    /// <summary>The size of a RANDOM_SAMPLE, as in Redis.</summary>
+    public const int SampleSizeMax = 1000;
+
+    public static void CheckQueryBytes(long bytes, long bytesMax = QueryBytesMax)
+    {
+        if (bytes > bytesMax)
+        {
+            throw new SearchException($"The aggregation needs more than {bytesMax} bytes: narrow the query, load fewer fields, or use LIMIT");
+        }
+    }
+
+    public static void CheckRowBytes(long bytes)
+    {
+        if (bytes > RowBytesMax)
+        {
+            throw new SearchException($"A row of the aggregation has more than {RowBytesMax} bytes");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Buffers;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Aggregation;
+
+/// <summary>FT.AGGREGATE. A shard runs the pipeline up to its first GROUPBY, SORTBY, LIMIT or KNN, and its part is what that has collected.</summary>
+public sealed class AggregateRequest : IQueryRequest
+{
+    private const int DialectOfAllMatches = 3;
+
+    private readonly Scorer _scorer;
+    private readonly CursorTable _cursors;
+    private readonly CursorOptions? _cursor;
+    private readonly bool _isCounted;
+
+    private AggregateRequest(AggregateParser parsed, Query query, IndexDefinition definition, CursorTable cursors, string user)
+    {
+        Query = query;
+        TimeoutMs = parsed.Options.TimeoutMs;
+        Pipeline = new PipelineBuilder(definition, parsed.Options.Options.Parameters).Build(query, parsed.AddsScores, parsed.Clauses);
+        _scorer = parsed.AddsScores ? parsed.Options.Scorer : Scorer.None;
+        _cursors = cursors;
+        _cursor = parsed.Cursor is var (batchSize, idleMaxMs) ? new CursorOptions(definition.Name, user, batchSize, idleMaxMs) : null;
+        _isCounted = parsed.WithCount || parsed.Clauses.Exists(clause => clause is GroupClause or SortClause { Keys: not null } or SortClause { Count: 0 });
+    }
+
+    /// <inheritdoc/>
+    public Query Query { get; }
+
+    /// <inheritdoc/>
+    public bool UsesScores => _scorer != Scorer.None;
+
+    /// <inheritdoc/>
+    public long? TimeoutMs { get; }
+
+    internal Pipeline Pipeline { get; }
+
+    /// <summary>The memory that a run may hold.</summary>
+    internal long BytesMax { get; set; } = AggregateLimits.QueryBytesMax;
+
+    /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
+    /// <param name="arguments">The request.</param>
+    /// <param name="definition">Its index.</param>
+    /// <param name="defaultDialect">Counts without DIALECT.</param>
+    /// <param name="cursors">Gets the cursor of WITHCURSOR. The slot in its id is one of <see cref="QueryScope.Slots"/>.</param>
+    /// <param name="user">The client's user, who alone can read that cursor.</param>
+    /// <exception cref="SearchException">The request is wrong, or has an option that is not served.</exception>
+    public static AggregateRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
+    {
+        if (arguments.Count <= AggregateParser.QueryPosition)
+        {
+            throw new SearchException("No query string provided");
+        }
+
+        var parser = new AggregateParser(defaultDialect);
+        parser.Read(arguments);
+        QueryOptions options = parser.Options.Options;
+        if (options.Dialect == DialectOfAllMatches && definition.On == DocumentType.Json)
+        {
+            throw new SearchException($"DIALECT {DialectOfAllMatches} is not supported on FT.AGGREGATE of JSON documents");
+        }
+
+        return new AggregateRequest(parser, QueryParser.Parse(arguments[AggregateParser.QueryPosition], definition, options), definition, cursors, user);
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> Answer(SearchIndex index, QueryScope scope) =>
+        Run(run => run.Collect(index, Query, scope, _scorer), run => run.Finish(), run => Write(run, scope));
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+        Run(run => run.Collect(index, Query, scope, _scorer), run => run.Export(part));
+
+    /// <inheritdoc/>
+    public IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) =>
+        Run(run => parts.SelectMany(run.Import), run => run.Finish(), run => Write(run, scope));
+
+    private IEnumerable<Step> Run(params Func<PipelineRun, IEnumerable<Step>>[] phases)
+    {
+        var run = new PipelineRun(Pipeline, BytesMax);
+        foreach (Step step in phases.SelectMany(phase => phase(run)))
+        {
+            yield return step;
+        }
+    }
+
+    private IEnumerable<Step> Write(PipelineRun run, QueryScope scope)
+    {
+        var result = new AggregateResult(Pipeline, run.Rows, run.Total, _isCounted);
+        return _cursor is null ? result.Write(scope.Reply, 0, result.Count) : _cursors.Open(result, _cursor, scope);
+    }
+}

@@ -1,0 +1,129 @@
+using AkkaKv.Protocol;
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation;
+
+/// <summary>The finished rows of an aggregation, and how they are written: all at once, or in the batches of a cursor.</summary>
+/// <param name="pipeline">What has made them.</param>
+/// <param name="rows">The rows.</param>
+/// <param name="total">The number of results before any LIMIT.</param>
+/// <param name="isCounted">
+/// Whether Redis knows the total when it starts its reply. If it streams the rows instead, it reports those it has seen: in RESP2 only the first.
+/// </param>
+internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long total, bool isCounted)
+{
+    private const int ValueUnits = 4;
+
+    private readonly Output[] _outputs = pipeline.Outputs;
+    private readonly int _width = pipeline.Stages[^1].Width;
+
+    public int Count => rows.Count;
+
+    public long Bytes => rows.Bytes;
+
+    /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
+    public IEnumerable<Step> Write(ReplyWriter reply, int start, int end)
+    {
+        bool hasMaps = reply.RespVersion >= 3;
+        long reported = isCounted ? (start == 0 ? total : 0) : !hasMaps ? Math.Min(total, 1) : end - start == Count ? total : end - start;
+        long lengthBefore = reply.Output.Length;
+        if (hasMaps)
+        {
+            reply.Literal("%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n"u8);
+            reply.Array(end - start);
+        }
+        else
+        {
+            reply.Array(1 + end - start);
+            reply.Integer(reported);
+        }
+
+        var meter = new StepMeter();
+        var row = new Value[_width];
+        for (int position = start; position < end; position++)
+        {
+            rows.Read(position, row);
+            reply.Literal(hasMaps ? "%2\r\n+extra_attributes\r\n"u8 : []);
+            reply.Map(CountProperties(row));
+            foreach (Output output in _outputs)
+            {
+                Value value = row[output.Column];
+                if (value.Kind != ValueKind.Missing && output.Name is not null)
+                {
+                    meter.AddBytes(output.Name.Length);
+                    reply.Bulk(output.Name);
+                    WriteValue(reply, value, meter);
+                }
+
+                ValueReader items = value.Kind == ValueKind.List ? value.Items : default;
+                for (int i = 0; value.Kind == ValueKind.List && i < value.Number; i++)
+                {
+                    WriteValue(reply, items.ReadItem(), meter);
+                    if (meter.EndsStep())
+                    {
+                        yield return default;
+                    }
+                }
+            }
+
+            reply.Literal(hasMaps ? "+values\r\n*0\r\n"u8 : []);
+            AggregateLimits.CheckQueryBytes(reply.Output.Length - lengthBefore);
+            if (meter.EndsStep(_width))
+            {
+                yield return default;
+            }
+        }
+
+        if (hasMaps)
+        {
+            reply.SimpleString("total_results"u8);
+            reply.Integer(reported);
+            reply.Literal("+warning\r\n*0\r\n"u8);
+        }
+    }
+
+    /// <summary>Of a list this writes only the header.</summary>
+    private static void WriteValue(ReplyWriter reply, in Value value, StepMeter meter)
+    {
+        meter.Add(ValueUnits);
+        switch (value.Kind)
+        {
+            case ValueKind.Number:
+                Span<byte> digits = stackalloc byte[NumberText.LengthMax];
+                reply.Bulk(digits[..NumberText.Format(value.Number, digits)]);
+                break;
+            case ValueKind.Text:
+                meter.AddBytes(value.Length);
+                reply.Bulk(value.Bytes);
+                break;
+            case ValueKind.List:
+                reply.Array((long)value.Number);
+                break;
+            default:
+                reply.NullBulk();
+                break;
+        }
+    }
+
+    private long CountProperties(Value[] row)
+    {
+        long properties = 0, bytes = 0;
+        foreach (Output output in _outputs)
+        {
+            Value value = row[output.Column];
+            bytes += value.Length;
+            properties += value.Kind == ValueKind.Missing ? 0
+                : output.Name is not null ? 1
+                : value.Kind == ValueKind.List && value.Number % 2 == 0 ? (long)value.Number / 2
+                : throw ValueReader.Damaged();
+        }
+
+        // Several names may share a column.
+        AggregateLimits.CheckRowBytes(bytes);
+        return properties;
+    }
+}

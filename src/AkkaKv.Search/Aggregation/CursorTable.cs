@@ -1,0 +1,201 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Aggregation;
+
+/// <summary>The open cursors of FT.AGGREGATE on one server. A cursor holds finished rows, so later writes do not change what it returns.</summary>
+/// <remarks>
+/// Ids are below 2^31, as those of Redis are, because Redis.OM keeps them in 32 bits. The lowest 14 bits are a slot of this shard, by which the router finds it.
+/// The others count up from a random start, so an id from before a restart or from another node is unlikely to be that of an open cursor.
+/// </remarks>
+/// <param name="randomSeed">Must differ between nodes and between starts.</param>
+public sealed class CursorTable(ulong randomSeed)
+{
+    /// <summary>The open cursors of a server.</summary>
+    public const int CountMax = 4096;
+
+    /// <summary>The rows of all open cursors.</summary>
+    public const long BytesMax = 512 * 1024 * 1024;
+
+    /// <summary>The default of MAXIDLE, and the most that it can be, as in Redis.</summary>
+    public const int IdleMaxMs = 300_000;
+
+    private const int SlotBits = 14;
+    private const uint SerialMax = int.MaxValue >> SlotBits;
+
+    private readonly Dictionary<long, Cursor> _open = [];
+    private uint _serial = (uint)(randomSeed % SerialMax);
+
+    /// <summary>The number of open cursors.</summary>
+    public int Count => _open.Count;
+
+    /// <summary>The memory of their rows.</summary>
+    public long BytesHeld { get; private set; }
+
+    /// <summary>Lowers <see cref="BytesMax"/>.</summary>
+    internal long BytesLimit { get; init; } = BytesMax;
+
+    /// <summary>The number of an index's open cursors.</summary>
+    public int CountOf(string indexName) => _open.Values.Count(cursor => cursor.Options.IndexName == indexName);
+
+    /// <summary>FT.CURSOR READ. The steps write the reply. If they are given up after the first, the cursor is closed, so no batch is skipped in silence.</summary>
+    /// <param name="arguments">The whole request. The result keeps nothing of it.</param>
+    /// <param name="indexName">The name of the request's index, not an alias.</param>
+    /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
+    /// <param name="reply">Where the reply goes.</param>
+    /// <exception cref="SearchException">The request is wrong. The steps throw it if there is no such cursor.</exception>
+    public IEnumerable<Step> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)
+    {
+        long id = ReadId(arguments), count = 0;
+        if (arguments.Count > 4 && (arguments.Count != 6 || !Ascii.EqualsIgnoreCase(arguments[4], "COUNT"u8)))
+        {
+            throw new SearchException($"Unknown argument `{SearchErrors.Show(arguments[arguments.Count > 6 ? 6 : 4])}`");
+        }
+
+        return arguments.Count == 6 && (!DecimalNumber.TryParse(arguments[5], out count) || count < 0)
+            ? throw new SearchException($"Bad value for COUNT: `{SearchErrors.Show(arguments[5])}`")
+            : ReadBatch(id, (int)Math.Min(count, int.MaxValue), indexName, user, reply);
+    }
+
+    /// <summary>FT.CURSOR DEL, whose reply is OK. The parameters are those of <see cref="Read"/>.</summary>
+    /// <exception cref="SearchException">The request is wrong, or there is no such cursor.</exception>
+    public void Delete(in Arguments arguments, string indexName, string user)
+    {
+        long id = ReadId(arguments);
+        if (arguments.Count > 4)
+        {
+            throw new SearchException($"Unknown argument `{SearchErrors.Show(arguments[4])}`");
+        }
+
+        Close(Find(id, indexName, user) ?? throw new SearchException("Cursor does not exist"));
+    }
+
+    /// <summary>Closes the cursors that have been idle for too long. Idle time counts from the first call after a cursor's use, so call it several times a second.</summary>
+    public void ExpireIdle(long nowMs)
+    {
+        foreach (Cursor cursor in _open.Values)
+        {
+            // A clock that is set back must not keep a cursor open.
+            cursor.IdleSinceMs = cursor.Readers > 0 ? null : Math.Min(cursor.IdleSinceMs ?? nowMs, nowMs);
+            if (nowMs - cursor.IdleSinceMs >= cursor.Options.IdleMaxMs)
+            {
+                Close(cursor);
+            }
+        }
+    }
+
+    /// <summary>Closes the cursors of an index.</summary>
+    public void DropOfIndex(string indexName)
+    {
+        foreach (Cursor cursor in _open.Values.Where(cursor => cursor.Options.IndexName == indexName))
+        {
+            Close(cursor);
+        }
+    }
+
+    /// <summary>Writes the first batch. The cursor is opened in the last step, so a query that is given up leaves none behind.</summary>
+    internal IEnumerable<Step> Open(AggregateResult result, CursorOptions options, QueryScope scope)
+    {
+        ReplyWriter reply = scope.Reply;
+        int end = Math.Min(options.BatchSize, result.Count);
+        reply.Array(2);
+        foreach (Step step in result.Write(reply, 0, end))
+        {
+            yield return step;
+        }
+
+        reply.Integer(end < result.Count ? Add(result, options, end, ChooseSlot(scope.Slots)) : 0);
+    }
+
+    private static long ReadId(in Arguments arguments) =>
+        arguments.Count > 3 && DecimalNumber.TryParse(arguments[3], out long id) ? id : throw new SearchException("Bad cursor ID");
+
+    private static int ChooseSlot(SlotFilter? slots) =>
+        slots is null ? 0 : Enumerable.Range(0, 1 << SlotBits).FirstOrDefault(slots.Invoke);
+
+    private long Add(AggregateResult result, CursorOptions options, int position, int slot)
+    {
+        if (_open.Count >= CountMax || BytesHeld + result.Bytes > BytesLimit)
+        {
+            throw new SearchException($"Too many cursors: a server keeps {CountMax} with {BytesLimit} bytes. Read them to the end, or use FT.CURSOR DEL");
+        }
+
+        long id;
+        do
+        {
+            _serial = (_serial % SerialMax) + 1;
+            id = ((long)_serial << SlotBits) | (long)slot;
+        }
+        while (_open.ContainsKey(id));
+
+        _open.Add(id, new Cursor(id, result, options) { Position = position, BatchSize = options.BatchSize });
+        BytesHeld += result.Bytes;
+        return id;
+    }
+
+    private IEnumerable<Step> ReadBatch(long id, int count, string indexName, string user, ReplyWriter reply)
+    {
+        Cursor cursor = Find(id, indexName, user) ?? throw new SearchException($"Cursor not found, id: {id}");
+
+        // The rows are claimed at once, so two clients that read at the same time get different ones.
+        cursor.BatchSize = count > 0 ? count : cursor.BatchSize;
+        int start = cursor.Position;
+        int end = cursor.Position = (int)Math.Min((long)start + cursor.BatchSize, cursor.Result.Count);
+        bool staysOpen = false;
+        cursor.Readers++;
+        try
+        {
+            reply.Array(2);
+            foreach (Step step in cursor.Result.Write(reply, start, end))
+            {
+                yield return step;
+            }
+
+            staysOpen = end < cursor.Result.Count;
+            reply.Integer(staysOpen ? id : 0);
+        }
+        finally
+        {
+            cursor.Readers--;
+            cursor.IdleSinceMs = null;
+            if (!staysOpen)
+            {
+                Close(cursor);
+            }
+        }
+    }
+
+    private Cursor? Find(long id, string indexName, string user) =>
+        _open.GetValueOrDefault(id) is { } cursor && cursor.Options.IndexName == indexName && cursor.Options.User == user ? cursor : null;
+
+    private void Close(Cursor cursor)
+    {
+        if (_open.GetValueOrDefault(cursor.Id) == cursor)
+        {
+            _open.Remove(cursor.Id);
+            BytesHeld -= cursor.Result.Bytes;
+        }
+    }
+
+    private sealed class Cursor(long id, AggregateResult result, CursorOptions options)
+    {
+        public long Id => id;
+
+        public AggregateResult Result => result;
+
+        public CursorOptions Options => options;
+
+        public int Position { get; set; }
+
+        public int BatchSize { get; set; }
+
+        public int Readers { get; set; }
+
+        public long? IdleSinceMs { get; set; }
+    }
+}
+
+/// <summary>WITHCURSOR, and whose cursor it is.</summary>
+internal sealed record CursorOptions(string IndexName, string User, int BatchSize, int IdleMaxMs);

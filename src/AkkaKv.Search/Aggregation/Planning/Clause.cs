@@ -1,0 +1,34 @@
+namespace AkkaKv.Search.Aggregation.Planning;
+
+/// <summary>A part of the pipeline as the request has it. Names are looked up later, because the query and the parameters that they depend on may follow.</summary>
+internal abstract record Clause;
+
+/// <summary>One field after LOAD.</summary>
+internal sealed record LoadClause(string Path, string Name) : Clause;
+
+/// <summary><c>LOAD *</c>.</summary>
+internal sealed record LoadAllClause : Clause;
+
+/// <summary>APPLY.</summary>
+internal sealed record ApplyClause(string Expression, string Name) : Clause;
+
+/// <summary>FILTER.</summary>
+internal sealed record FilterClause(string Expression) : Clause;
+
+/// <summary>GROUPBY with its reducers.</summary>
+internal sealed record GroupClause(string[] Properties, List<ReduceClause> Reducers) : Clause;
+
+/// <summary>REDUCE.</summary>
+internal sealed record ReduceClause(string Function, string[] Arguments, string Name);
+
+/// <summary>As in Redis, SORTBY and LIMIT without a GROUPBY between them are one clause, in the place of the first of them.</summary>
+internal sealed record SortClause : Clause
+{
+    /// <summary>Null without SORTBY.</summary>
+    public List<(string Property, bool IsDescending)>? Keys { get; set; }
+
+    public int Offset { get; set; }
+
+    /// <summary>The count of LIMIT, or MAX.</summary>
+    public int? Count { get; set; }
+}

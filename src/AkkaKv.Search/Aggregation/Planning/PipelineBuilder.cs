@@ -1,0 +1,202 @@
+using System.Text;
+using AkkaKv.Search.Aggregation.Reducers;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Expressions;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Aggregation.Planning;
+
+/// <summary>
+/// Gives the properties of a request their columns, and cuts its clauses into stages. A field is loaded just before its first use, wherever its LOAD
+/// stands, so a row that a filter or a limit drops costs no more than is needed to drop it.
+/// </summary>
+internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDictionary<string, byte[]> parameters)
+{
+    private const string ScoreName = "__score";
+    private const int SortedRowsDefault = 10;
+    private const int ColumnsMax = 4096;
+
+    private readonly List<Stage> _stages = [];
+    private readonly List<RowStep> _steps = [];
+    private readonly OrderedDictionary<string, int> _columns = [];
+    private readonly SortedDictionary<int, Load> _unplacedLoads = [];
+    private readonly HashSet<int> _used = [];
+    private readonly Dictionary<int, LoadField> _implicitLoads = [];
+    private LoadAll? _all;
+    private int _allPosition;
+    private int _width = Pipeline.FirstColumn;
+    private int _stagesBeforeGroups;
+    private bool _isGrouped;
+
+    private bool HasWholeHash => _all is not null && definition.On == DocumentType.Hash;
+
+    public Pipeline Build(Query query, bool addsScores, IEnumerable<Clause> clauses)
+    {
+        IReadOnlyList<string> distances = QueryMatcher.DistanceNamesOf(query);
+        foreach (string name in addsScores ? [.. distances, ScoreName] : distances)
+        {
+            Define(name);
+        }
+
+        if (query.Nearest is { } nearest)
+        {
+            EndStage(new Sorting([], 0, nearest.Count, IsNearest: true));
+        }
+
+        foreach (Clause clause in clauses)
+        {
+            Add(clause);
+        }
+
+        if (_steps.Count > 0 || _stages is not [.., { End: Sorting }])
+        {
+            EndStage(new Sorting([], 0, null));
+        }
+
+        SettleWidth();
+        Output[] outputs = GetOutputs();
+        Load[] late = [.. _unplacedLoads.Values.Where(load => _used.Contains(load.Column))];
+        return new Pipeline([.. _stages], late, outputs, distances.Count, addsScores);
+    }
+
+    private void Add(Clause clause)
+    {
+        switch (clause)
+        {
+            case LoadClause or LoadAllClause when _isGrouped:
+                throw new SearchException("LOAD cannot be applied after projectors or reducers");
+            case LoadClause load when !_columns.TryGetValue(load.Name, out int column) || _implicitLoads.ContainsKey(column):
+                DefineLoad(load.Name, new FieldSource(definition, load.Path), isImplicit: false);
+                break;
+            case LoadAllClause when _all is null:
+                _allPosition = _columns.Count;
+                _all = new LoadAll(_width++, []);
+                _unplacedLoads.Add(_all.Column, _all);
+                break;
+            case ApplyClause apply:
+                Expression expression = Parse(apply.Expression);
+                _steps.Add(new Apply(Define(apply.Name), expression));
+                break;
+            case FilterClause filter:
+                _steps.Add(new Filter(Parse(filter.Expression)));
+                break;
+            case SortClause sort:
+                SortColumn[] keys = [.. (sort.Keys ?? []).Select(key =>
+                    new SortColumn(Use(key.Property, $"Property `{key.Property}` not loaded nor in schema"), key.IsDescending))];
+                EndStage(new Sorting(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
+                break;
+            case GroupClause group:
+                AddGroups(group);
+                break;
+        }
+    }
+
+    private void AddGroups(GroupClause group)
+    {
+        int[] columns = [.. group.Properties.Select(name => Use(name, $"No such property `{name}`"))];
+        EndStage(new Grouping(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
+        SettleWidth();
+        _columns.Clear();
+        (_isGrouped, _all, _width) = (true, null, Pipeline.FirstColumn);
+        foreach (string name in group.Properties.Concat(group.Reducers.Select(reducer => reducer.Name)))
+        {
+            if (_columns.ContainsKey(name))
+            {
+                throw new SearchException($"Property `{name}` specified more than once");
+            }
+
+            Define(name);
+        }
+    }
+
+    private Expression Parse(string expression) => ExpressionParser.Parse(expression, Use, parameters);
+
+    private int Use(string name) => Use(name, null);
+
+    private int Use(string name, string? error)
+    {
+        if (!_columns.TryGetValue(name, out int column))
+        {
+            column = !_isGrouped && new FieldSource(definition, name) is var source && (source.Field is not null || source.IsKey || HasWholeHash)
+                ? DefineLoad(name, source, isImplicit: true)
+                : throw new SearchException(error ?? $"Property `{name}` not loaded nor in pipeline");
+        }
+
+        if (_stages.Count == 0 && _unplacedLoads.Remove(column, out Load? load))
+        {
+            _steps.Add(load);
+        }
+        else if (!_isGrouped)
+        {
+            _used.Add(column);
+        }
+
+        return column;
+    }
+
+    /// <summary>A name that is defined again gets a new column, and keeps its place in the reply.</summary>
+    private int Define(string name) =>
+        _columns[name] = _width < ColumnsMax ? _width++ : throw new SearchException($"A row has more than {ColumnsMax} properties");
+
+    private int DefineLoad(string name, FieldSource source, bool isImplicit)
+    {
+        if (source.IsKey)
+        {
+            return _columns[name] = Pipeline.KeyColumn;
+        }
+
+        var load = new LoadField(Define(name), source, isImplicit && !HasWholeHash && source.Field is { IsSortable: true });
+        _unplacedLoads.Add(load.Column, load);
+        if (isImplicit)
+        {
+            _implicitLoads.Add(load.Column, load);
+        }
+
+        return load.Column;
+    }
+
+    private void EndStage(StageEnd end)
+    {
+        _stages.Add(new Stage([.. _steps], end, Width: 0));
+        _steps.Clear();
+    }
+
+    /// <summary>The stages up to a GROUPBY share their columns, whose number is known only then.</summary>
+    private void SettleWidth()
+    {
+        for (; _stagesBeforeGroups < _stages.Count; _stagesBeforeGroups++)
+        {
+            _stages[_stagesBeforeGroups] = _stages[_stagesBeforeGroups] with { Width = _width };
+        }
+    }
+
+    private Output[] GetOutputs()
+    {
+        List<Output> outputs = [];
+        int beforeAll = 0;
+        foreach ((int position, (string name, int column)) in _columns.Index())
+        {
+            // A whole hash has such a field already, and as it is stored.
+            if (!HasWholeHash || _implicitLoads.GetValueOrDefault(column) is not { } load || (load.Source.Field?.Identifier ?? name) != name)
+            {
+                outputs.Add(new Output(Encoding.Latin1.GetBytes(name), column));
+                _all?.Excluded.Add(name);
+                beforeAll += position < _allPosition ? 1 : 0;
+            }
+        }
+
+        if (_all is not null)
+        {
+            outputs.Insert(beforeAll, new Output(null, _all.Column));
+        }
+
+        if (!_isGrouped)
+        {
+            _used.UnionWith(outputs.Select(output => output.Column));
+        }
+
+        return [.. outputs];
+    }
+}

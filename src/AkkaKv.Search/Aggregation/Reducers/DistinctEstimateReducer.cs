@@ -1,0 +1,25 @@
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>COUNT_DISTINCTISH. The more different values there are, the closer to zero their lowest hashes lie. The standard error is about 3 %.</summary>
+internal sealed class DistinctEstimateReducer(int column, QueryBudget budget) : LowestHashReducer(column, Size, budget)
+{
+    /// <summary>Below this many different values the count is exact.</summary>
+    public const int Size = 1024;
+
+    public override Value ResultOf(int group)
+    {
+        List<(double Hash, Value Item)> sample = SampleOf(group);
+        return Value.Of(sample.Count < Size ? sample.Count : Math.Max(Size, Math.Round((Size - 1) / sample[^1].Hash)));
+    }
+
+    protected override void Add(int group, in Value value, Value[] row)
+    {
+        if (!value.IsNullOrMissing)
+        {
+            Import(new State(group, HashOf(value)));
+        }
+    }
+}

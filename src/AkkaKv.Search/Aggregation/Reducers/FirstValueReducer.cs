@@ -1,0 +1,69 @@
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>FIRST_VALUE. Without BY, and among ties, the first row is that with the lowest rank and key.</summary>
+internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget budget) : Reducer(column)
+{
+    // The encoded value to sort by, rank, key and result, as they are in a state.
+    private readonly ChunkList<byte[]?> _firsts = new(budget);
+    private readonly ValueWriter _encoded = new();
+
+    public override void AddGroup() => _firsts.Add(null);
+
+    public override IEnumerable<State> Export() => Enumerable.Range(0, _firsts.Count).Select(StateOf);
+
+    public override void Import(in State state)
+    {
+        // A group without a candidate has no rank.
+        if (state.Second.Kind == ValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
+        {
+            return;
+        }
+
+        ref byte[]? first = ref _firsts[state.Group];
+        long size = (long)state.First.Length + state.Third.Length + state.Fourth.Length;
+        AggregateLimits.CheckRowBytes(size);
+        budget.Meter.AddBytes(2 * size);
+        _encoded.Reset();
+        _encoded.Encode([state.First, state.Second, state.Third, state.Fourth]);
+        budget.Take(_encoded.Pending.Length - (first?.Length ?? -QueryBudget.ArrayOverheadBytes));
+        first = _encoded.Pending.ToArray();
+    }
+
+    public override Value ResultOf(int group) => StateOf(group).Fourth is { Kind: not ValueKind.Missing } value ? value : Value.Null;
+
+    protected override int BytesBeside(Value[] row) => row[Pipeline.KeyColumn].Length + (by is { } key ? row[key.Column].Length : 0);
+
+    protected override void Add(int group, in Value value, Value[] row)
+    {
+        if (by is null || value.Kind != ValueKind.Missing)
+        {
+            Import(new State(group, by is { } key ? row[key.Column] : default, row[Pipeline.RankColumn], row[Pipeline.KeyColumn], value));
+        }
+    }
+
+    private State StateOf(int group)
+    {
+        if (_firsts[group] is not { } first)
+        {
+            return new State(group, default);
+        }
+
+        var reader = new ValueReader(first);
+        return new State(group, reader.Read(), reader.Read(), reader.Read(), reader.Read());
+    }
+
+    /// <summary>A row without a value to sort by comes last in both directions.</summary>
+    private int Compare(in State left, in State right)
+    {
+        int order = left.First.IsNullOrMissing || right.First.IsNullOrMissing
+            ? left.First.IsNullOrMissing.CompareTo(right.First.IsNullOrMissing)
+            : Value.Compare(left.First, right.First) * (by is { IsDescending: true } ? -1 : 1);
+        order = order != 0 ? order : Value.Compare(left.Second, right.Second);
+        return order != 0 ? order : KeyOrder.Compare(left.Third.Bytes, right.Third.Bytes);
+    }
+}

@@ -1,0 +1,41 @@
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>TOLIST: the different values in ascending order.</summary>
+internal sealed class ListReducer(int column, QueryBudget budget) : DistinctReducer(column, budget)
+{
+    private readonly ChunkList<Value> _lists = new(budget);
+    private readonly ValueWriter _items = new();
+
+    protected override bool TakesItems => true;
+
+    public override void AddGroup()
+    {
+        base.AddGroup();
+        _lists.Add(Value.Of([]).AsList(0));
+    }
+
+    public override IEnumerable<Step> Finish()
+    {
+        int count = 0;
+        return VisitInOrder(state =>
+        {
+            int size = ValueWriter.SizeOf(state.First);
+            AggregateLimits.CheckRowBytes((long)_items.Pending.Length + size);
+
+            // The writer's arrays double, so they take up to twice their content.
+            Budget.Take(2L * size);
+            Budget.Meter.AddBytes(size);
+            _items.Encode(state.First);
+            if (++count == base.ResultOf(state.Group).Number)
+            {
+                (_lists[state.Group], count) = (_items.Finish().AsList(count), 0);
+            }
+        });
+    }
+
+    public override Value ResultOf(int group) => _lists[group];
+}

@@ -1,0 +1,70 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>
+/// Keeps the items with the lowest hashes of each group. They are a uniform sample that is the same on every node, and the samples of shards merge into the
+/// sample of all. A state is a hash and its item.
+/// </summary>
+internal abstract class LowestHashReducer(int column, int size, QueryBudget budget) : Reducer(column)
+{
+    private static readonly Comparer<(double Hash, Value Item)> ByHash = Comparer<(double Hash, Value Item)>.Create((a, b) => a.Hash.CompareTo(b.Hash));
+
+    private readonly ChunkList<List<(double Hash, Value Item)>> _samples = new(budget);
+    private readonly ValueWriter _hashed = new();
+
+    protected QueryBudget Budget => budget;
+
+    public override void AddGroup()
+    {
+        budget.Take(QueryBudget.ArrayOverheadBytes);
+        _samples.Add([]);
+    }
+
+    // An empty sample has a state too, so that a long run of them is exported in steps.
+    public override IEnumerable<State> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
+        _samples[group].Select(entry => new State(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new State(group, default)));
+
+    public override void Import(in State state)
+    {
+        List<(double Hash, Value Item)> sample = _samples[state.Group];
+        if (state.First.Kind != ValueKind.Number || (sample.Count == size && (size == 0 || state.First.Number >= sample[^1].Hash)))
+        {
+            return;
+        }
+
+        int position = ~sample.BinarySearch((state.First.Number, default), ByHash);
+        if (position < 0)
+        {
+            return;
+        }
+
+        budget.Take(BytesOf(state.Second));
+        budget.Meter.Add(sample.Count - position);
+        sample.Insert(position, (state.First.Number, state.Second.Copy()));
+        if (sample.Count > size)
+        {
+            budget.Release(BytesOf(sample[^1].Item));
+            sample.RemoveAt(size);
+        }
+    }
+
+    /// <summary>The items of a group with their hashes, from the lowest.</summary>
+    protected List<(double Hash, Value Item)> SampleOf(int group) => _samples[group];
+
+    /// <summary>A hash from 0 up to 1.</summary>
+    protected Value HashOf(params ReadOnlySpan<Value> values)
+    {
+        const int Bits = 53;
+        _hashed.Reset();
+        _hashed.Encode(values);
+        return Value.Of((MurmurHash.Of64(_hashed.Pending, seed: 0) >> (64 - Bits)) / (double)(1L << Bits));
+    }
+
+    // A list has room for up to twice its entries.
+    private static long BytesOf(in Value item) =>
+        (2 * Unsafe.SizeOf<(double, Value)>()) + (item.Kind >= ValueKind.Text ? QueryBudget.ArrayOverheadBytes + (long)item.Length : 0);
+}

@@ -1,0 +1,46 @@
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>QUANTILE: the smallest number up to which there is that share of the group's numbers. It is exact, where Redis estimates.</summary>
+internal sealed class QuantileReducer(int column, double share, QueryBudget budget) : DistinctReducer(column, budget)
+{
+    private readonly ChunkList<(double Count, double Passed, double Result)> _groups = new(budget);
+
+    protected override bool TakesItems => true;
+
+    public override void AddGroup()
+    {
+        base.AddGroup();
+        _groups.Add((0, 0, double.NaN));
+    }
+
+    public override void Import(in State state)
+    {
+        base.Import(state);
+        _groups[state.Group].Count += state.Second.Number;
+    }
+
+    public override IEnumerable<Step> Finish() => VisitInOrder(state =>
+    {
+        ref (double Count, double Passed, double Result) group = ref _groups[state.Group];
+        if (group.Passed == 0 || group.Passed / group.Count < share)
+        {
+            group.Result = state.First.Number;
+        }
+
+        group.Passed += state.Second.Number;
+    });
+
+    public override Value ResultOf(int group) => Value.Of(_groups[group].Result);
+
+    protected override void Add(int group, in Value value, Value[] row)
+    {
+        if (value.TryGetNumber(out double number) && !double.IsNaN(number))
+        {
+            base.Add(group, Value.Of(number), row);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Aggregation.Running;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Reducers;
+
+/// <summary>RANDOM_SAMPLE. The hash covers the row's key, so a value is as likely as the number of rows that have it.</summary>
+internal sealed class SampleReducer(int column, int size, QueryBudget budget) : LowestHashReducer(column, size, budget)
+{
+    private readonly ValueWriter _items = new();
+
+    protected override bool TakesItems => true;
+
+    /// <summary>Valid until the next call.</summary>
+    public override Value ResultOf(int group)
+    {
+        _items.Reset();
+        foreach ((_, Value item) in SampleOf(group))
+        {
+            AggregateLimits.CheckRowBytes((long)_items.Pending.Length + item.Length);
+            _items.Encode(item);
+        }
+
+        Budget.Meter.AddBytes(4L * _items.Pending.Length);
+        return _items.Finish().AsList(SampleOf(group).Count);
+    }
+
+    protected override int BytesBeside(Value[] row) => row[Pipeline.KeyColumn].Length;
+
+    protected override void Add(int group, in Value value, Value[] row)
+    {
+        if (value.Kind != ValueKind.Missing)
+        {
+            Import(new State(group, HashOf(row[Pipeline.KeyColumn], value), value));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>A list that grows without copying what it has, so that no step takes longer for more groups.</summary>
+internal sealed class ChunkList<T>(QueryBudget budget)
+{
+    private const int ChunkLength = 64;
+
+    private readonly List<T[]> _chunks = [];
+
+    public int Count { get; private set; }
+
+    public ref T this[int index] => ref _chunks[(int)((uint)index / ChunkLength)][(uint)index % ChunkLength];
+
+    public void Add(T item)
+    {
+        if (Count % ChunkLength == 0)
+        {
+            budget.Take((ChunkLength * Unsafe.SizeOf<T>()) + QueryBudget.ArrayOverheadBytes);
+            _chunks.Add(new T[ChunkLength]);
+        }
+
+        this[Count++] = item;
+    }
+}

@@ -1,0 +1,86 @@
+using System.Text;
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Expressions;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>Fills the rows of the first stage. A key is looked up only if the index does not have all that the row needs.</summary>
+internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long nowMs, StepMeter meter)
+{
+    private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);
+    private readonly bool _isHash = index.Definition.On == DocumentType.Hash;
+    private int _document;
+    private bool? _isOpen;
+
+    /// <summary>Turns to a match, and sets the columns that it has by itself.</summary>
+    public void Begin(in Match match, Evaluation evaluation)
+    {
+        (_document, _isOpen) = (match.Document, null);
+        Value[] row = evaluation.Row;
+        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is Sorting { IsNearest: true } ? match.Distances[0] : 0);
+        row[Pipeline.KeyColumn] = evaluation.Texts.Copy(index.Documents.KeyOf(match.Document));
+        meter.AddBytes(row[Pipeline.KeyColumn].Length);
+        for (int i = 0; i < pipeline.Distances; i++)
+        {
+            row[Pipeline.FirstColumn + i] = double.IsNaN(match.Distances[i]) ? default : Value.Of(match.Distances[i]);
+        }
+
+        if (pipeline.HasScore)
+        {
+            row[Pipeline.FirstColumn + pipeline.Distances] = Value.Of(match.Score);
+        }
+    }
+
+    /// <summary>False if the key is gone.</summary>
+    public bool TryLoad(Load load, Evaluation evaluation)
+    {
+        ref Value target = ref evaluation.Row[load.Column];
+        if (load is LoadField { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))
+        {
+            target = index.Documents.TryGetNumber(_document, field, nowMs, out double number) ? Value.Of(number) : default;
+            return true;
+        }
+
+        _isOpen ??= _reader.TryOpen(evaluation.Row[Pipeline.KeyColumn].Bytes);
+        if (_isOpen.Value)
+        {
+            target = load is LoadField one ? Read(one) : ReadAll(((LoadAll)load).Excluded, evaluation.Texts);
+        }
+
+        return _isOpen.Value;
+    }
+
+    private Value Read(LoadField load)
+    {
+        FieldValue value = _reader.Read(load.Source);
+        bool isFolded = load.IsSortValue && _isHash
+            && load.Source.Field is StringField { IsUnnormalized: false } and not TagField { IsCaseSensitive: true };
+        return value.Kind switch
+        {
+            FieldValueKind.Text => Value.Of(isFolded ? CaseFolding.ToLower(value.Text) : value.Text!),
+            FieldValueKind.Number => Value.Of(value.Number),
+            FieldValueKind.Null => Value.Null,
+            _ => default,
+        };
+    }
+
+    private Value ReadAll(HashSet<string> excluded, ValueWriter texts)
+    {
+        int count = 0;
+        foreach ((byte[] name, byte[] value) in _reader.ReadAll())
+        {
+            if (excluded.Count == 0 || !excluded.Contains(Encoding.Latin1.GetString(name)))
+            {
+                texts.Encode([Value.Of(name), Value.Of(value)]);
+                count += 2;
+            }
+        }
+
+        return texts.Finish().AsList(count);
+    }
+}

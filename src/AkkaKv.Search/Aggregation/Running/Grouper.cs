@@ -1,0 +1,162 @@
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Aggregation.Reducers;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>GROUPBY. Groups are numbered, and each reducer keeps its states by those numbers. A part has the groups' keys first, and then the states.</summary>
+internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollector
+{
+    // What finding a group costs beside the bytes of its key.
+    private const int LookupBytes = 256;
+
+    private readonly KeyNumbers _groups = new(budget);
+    private readonly Reducer[] _reducers = [.. grouping.Reducers.Select(create => create(budget))];
+    private readonly ValueWriter _key = new();
+    private readonly Value[] _values = new Value[grouping.Columns.Length];
+    private readonly ValueReader[] _itemsLeft = new ValueReader[grouping.Columns.Length];
+
+    // The number here of each group of the part that is being read.
+    private readonly ChunkList<int> _groupsOfPart = new(budget);
+    private int _groupsOfPartCount;
+
+    public override long Total => _groups.Count;
+
+    public override int Count => _groups.Count;
+
+    /// <summary>A row with lists joins a group for each combination of their items.</summary>
+    public override void Add(Evaluation evaluation)
+    {
+        for (int i = 0; i < _values.Length; i++)
+        {
+            Restart(i, evaluation.Row);
+        }
+
+        do
+        {
+            long bytes = LookupBytes;
+            foreach (Value value in _values)
+            {
+                bytes += Evaluation.OperationBytes + value.Length;
+            }
+
+            if (!evaluation.TrySpend(bytes + (_reducers.Length * Evaluation.OperationBytes)))
+            {
+                return;
+            }
+
+            int group = FindGroup();
+            foreach (Reducer reducer in _reducers)
+            {
+                reducer.Add(group, evaluation);
+            }
+        }
+        while (TryAdvance(evaluation.Row));
+    }
+
+    public override IEnumerable<Step> Export(RecordWriter part)
+    {
+        for (int group = 0; group < _groups.Count; group++)
+        {
+            part.Record.Encode(Value.Null);
+            part.Record.Append(_groups[group].Bytes);
+            if (part.EndRecord())
+            {
+                yield return default;
+            }
+        }
+
+        for (int i = 0; i < _reducers.Length; i++)
+        {
+            foreach (State state in _reducers[i].Export())
+            {
+                part.Record.Encode([Value.Of(i), Value.Of(state.Group), state.First, state.Second, state.Third, state.Fourth]);
+                if (part.EndRecord())
+                {
+                    yield return default;
+                }
+            }
+        }
+    }
+
+    public override void Import(ref ValueReader record, bool isFirstOfPart)
+    {
+        _groupsOfPartCount = isFirstOfPart ? 0 : _groupsOfPartCount;
+        Value head = record.Read();
+        if (head.Kind != ValueKind.Null)
+        {
+            Reducer reducer = _reducers[PositionOf(head, _reducers.Length)];
+            int group = _groupsOfPart[PositionOf(record.Read(), _groupsOfPartCount)];
+            reducer.Import(new State(group, record.Read(), record.Read(), record.Read(), record.Read()));
+            return;
+        }
+
+        record.Read(_values);
+        if (_groupsOfPartCount == _groupsOfPart.Count)
+        {
+            _groupsOfPart.Add(0);
+        }
+
+        _groupsOfPart[_groupsOfPartCount++] = FindGroup();
+    }
+
+    public override IEnumerable<Step> Finish() => _reducers.SelectMany(reducer => reducer.Finish().Append(default));
+
+    public override void Read(int position, Value[] row)
+    {
+        Value key = _groups[position];
+        (row[Pipeline.RankColumn], row[Pipeline.KeyColumn]) = (Value.Of(0), key);
+        key.Items.Read(row.AsSpan(Pipeline.FirstColumn, _values.Length));
+        for (int i = 0; i < _reducers.Length; i++)
+        {
+            row[Pipeline.FirstColumn + _values.Length + i] = _reducers[i].ResultOf(position);
+        }
+    }
+
+    private static int PositionOf(in Value value, int count) =>
+        value.Kind == ValueKind.Number && value.Number >= 0 && value.Number < count ? (int)value.Number : throw ValueReader.Damaged();
+
+    private int FindGroup()
+    {
+        _key.Reset();
+        _key.Encode(_values);
+        int count = _groups.Count;
+        int group = _groups.NumberOf(_key.Pending);
+        if (group == count)
+        {
+            budget.Meter.Add(_reducers.Length);
+            foreach (Reducer reducer in _reducers)
+            {
+                reducer.AddGroup();
+            }
+        }
+
+        return group;
+    }
+
+    /// <summary>Rows without the property, or with an empty list, are in the group of null.</summary>
+    private void Restart(int place, Value[] row)
+    {
+        Value value = row[grouping.Columns[place]];
+        _itemsLeft[place] = value.Kind == ValueKind.List ? value.Items : default;
+        value = !_itemsLeft[place].IsAtEnd ? _itemsLeft[place].ReadItem() : value;
+        _values[place] = value.Kind is ValueKind.Missing or ValueKind.List ? Value.Null : value;
+    }
+
+    private bool TryAdvance(Value[] row)
+    {
+        for (int place = 0; place < _values.Length; place++)
+        {
+            if (!_itemsLeft[place].IsAtEnd)
+            {
+                _values[place] = _itemsLeft[place].ReadItem();
+                return true;
+            }
+
+            Restart(place, row);
+        }
+
+        return false;
+    }
+}

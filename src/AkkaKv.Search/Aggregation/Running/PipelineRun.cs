@@ -1,0 +1,157 @@
+using System.Buffers;
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>One run of a pipeline. The first stage is fed by an index or by the shards' parts; the others are the same in both cases.</summary>
+internal sealed class PipelineRun
+{
+    // Changes with the form of the records, so that servers that write them differently refuse each other's parts.
+    private const ulong PartVersion = 1;
+    private const int StepMicroseconds = 100;
+
+    private readonly Pipeline _pipeline;
+    private readonly QueryBudget _budget;
+    private readonly Evaluation _evaluation = new();
+    private RowCollector _collector;
+
+    public PipelineRun(Pipeline pipeline, long bytesMax)
+    {
+        (_pipeline, _budget) = (pipeline, new QueryBudget(bytesMax));
+        _collector = CollectorOf(pipeline.Stages[0]);
+    }
+
+    /// <summary>The rows of the reply, after <see cref="Finish"/>.</summary>
+    public RowSorter Rows => (RowSorter)_collector;
+
+    /// <summary>The number of results before any LIMIT, after <see cref="Finish"/>.</summary>
+    public long Total { get; private set; }
+
+    /// <summary>Tells the parts of different pipelines apart.</summary>
+    public static ulong ShapeOf(Pipeline pipeline) =>
+        (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
+        | (pipeline.Stages[0].End is Grouping grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
+
+    /// <summary>Runs the first stage on the matches of an index. Each document is read when it matches, so its row has the content that matched.</summary>
+    public IEnumerable<Step> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
+    {
+        Stage stage = _pipeline.Stages[0];
+        var row = new Value[stage.Width];
+        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
+        using var matcher = new QueryMatcher(index, query, scope, scorer);
+        foreach (Step step in matcher.Run(Accept))
+        {
+            yield return step;
+        }
+
+        bool Accept(Match match)
+        {
+            Array.Clear(row);
+            _evaluation.Begin(row);
+            loader.Begin(match, _evaluation);
+            Process(stage, loader);
+            if (_budget.Meter.EndsStep(stage.Width))
+            {
+                matcher.Charge(StepMicroseconds);
+            }
+
+            return true;
+        }
+    }
+
+    public IEnumerable<Step> Export(IBufferWriter<byte> output)
+    {
+        var part = new RecordWriter(output, ShapeOf(_pipeline), _budget.Meter);
+        foreach (Step step in _collector.Export(part))
+        {
+            yield return step;
+        }
+
+        part.End();
+    }
+
+    public IEnumerable<Step> Import(ReadOnlyMemory<byte> part) =>
+        RecordImport.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
+
+    /// <summary>Runs the stages behind the first.</summary>
+    public IEnumerable<Step> Finish()
+    {
+        for (int next = 1; ; next++)
+        {
+            RowCollector source = _collector;
+            foreach (Step step in source.Finish())
+            {
+                yield return step;
+            }
+
+            Total = next == 1 || source is Grouper ? source.Total : Total;
+            if (next == _pipeline.Stages.Length)
+            {
+                yield break;
+            }
+
+            Stage stage = _pipeline.Stages[next];
+            long sourceBytes = _budget.Bytes;
+            var row = new Value[stage.Width];
+            _collector = CollectorOf(stage);
+            for (int position = 0; position < source.Count; position++)
+            {
+                Array.Clear(row);
+                _evaluation.Begin(row);
+                source.Read(position, row);
+                Total -= Process(stage, loader: null) ? 0 : 1;
+                if (_budget.Meter.EndsStep(stage.Width))
+                {
+                    yield return default;
+                }
+            }
+
+            _budget.Release(sourceBytes);
+        }
+    }
+
+    private RowCollector CollectorOf(Stage stage) =>
+        stage.End is Grouping grouping ? new Grouper(grouping, _budget) : new RowSorter((Sorting)stage.End, stage.Width, _budget);
+
+    /// <summary>False if a step has dropped the row.</summary>
+    private bool Process(Stage stage, DocumentLoader? loader)
+    {
+        bool passes = Run(stage.Steps, loader);
+        if (passes && _collector.Offer(_evaluation.Row) && (loader is null || Run(_pipeline.LateLoads, loader)))
+        {
+            _collector.Add(_evaluation);
+        }
+
+        _budget.Meter.AddBytes(_evaluation.WorkBytes);
+        return _evaluation.Failure is { } failure ? throw new SearchException(failure) : passes;
+    }
+
+    private bool Run(ReadOnlySpan<RowStep> steps, DocumentLoader? loader)
+    {
+        foreach (RowStep step in steps)
+        {
+            if (step is Apply apply)
+            {
+                _evaluation.Row[apply.Column] = apply.Expression.Evaluate(_evaluation);
+            }
+
+            bool passes = step switch
+            {
+                Filter filter => filter.Expression.Evaluate(_evaluation).IsTrue,
+                Load load => loader!.TryLoad(load, _evaluation),
+                _ => true,
+            };
+            if (!passes || !_evaluation.TrySpend(Evaluation.OperationBytes))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,23 @@
+using AkkaKv.Search.Documents;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>Counts the memory that one aggregation holds, and the work since its last yield.</summary>
+internal sealed class QueryBudget(long bytesMax)
+{
+    /// <summary>What an array takes beside its content, with the references to it.</summary>
+    public const int ArrayOverheadBytes = 48;
+
+    public StepMeter Meter { get; } = new();
+
+    public long Bytes { get; private set; }
+
+    /// <summary>Counts memory before it is taken.</summary>
+    public void Take(long bytes)
+    {
+        AggregateLimits.CheckQueryBytes(Bytes + bytes, bytesMax);
+        Bytes += bytes;
+    }
+
+    public void Release(long bytes) => Bytes -= bytes;
+}

@@ -1,0 +1,31 @@
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>The end of a stage at work. It takes rows, or what the same stage has collected at each shard, and then gives rows to the next stage.</summary>
+internal abstract class RowCollector
+{
+    /// <summary>The number of results before any LIMIT.</summary>
+    public abstract long Total { get; }
+
+    /// <summary>The number of rows that it gives, after <see cref="Finish"/>.</summary>
+    public abstract int Count { get; }
+
+    /// <summary>Counts a row. If this returns true, <see cref="Add"/> must follow, with the late loads done.</summary>
+    public virtual bool Offer(Value[] row) => true;
+
+    /// <summary>Takes the current row. Its bytes are overwritten afterwards.</summary>
+    public abstract void Add(Evaluation evaluation);
+
+    /// <summary>Writes all that it has collected, as records.</summary>
+    public abstract IEnumerable<Step> Export(RecordWriter part);
+
+    /// <summary>Reads one record of a part.</summary>
+    public abstract void Import(ref ValueReader record, bool isFirstOfPart);
+
+    public abstract IEnumerable<Step> Finish();
+
+    /// <summary>Puts one of its rows into the first columns of <paramref name="row"/>.</summary>
+    public abstract void Read(int position, Value[] row);
+}

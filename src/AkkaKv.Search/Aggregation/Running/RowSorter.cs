@@ -1,0 +1,211 @@
+using AkkaKv.Search.Aggregation.Planning;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>SORTBY and LIMIT. A row is kept as one array: its sort values, and then its columns. Under a limit only the best rows so far are kept.</summary>
+internal sealed class RowSorter : RowCollector
+{
+    private const double ExactMax = 1L << 53;
+
+    private readonly Sorting _sorting;
+    private readonly QueryBudget _budget;
+    private readonly long _keptMax;
+    private readonly ValueWriter _encoded = new();
+    private readonly Value[] _scratch;
+    private readonly List<byte[]> _rows = [];
+
+    // The worst row is on top. Null without a limit.
+    private readonly PriorityQueue<byte[], byte[]>? _best;
+    private long _offered;
+    private bool _isSorted = true;
+
+    public RowSorter(Sorting sorting, int width, QueryBudget budget)
+    {
+        (_sorting, _budget, _scratch) = (sorting, budget, new Value[width]);
+        _keptMax = (long)sorting.Offset + sorting.Count ?? long.MaxValue;
+        _best = sorting.Count is null ? null : new(Comparer<byte[]>.Create((left, right) => Compare(right, left)));
+    }
+
+    public override long Total => _sorting.IsNearest ? Math.Min(_offered, _keptMax) : _offered;
+
+    public override int Count => Math.Max(_rows.Count - _sorting.Offset, 0);
+
+    /// <summary>The memory of the rows.</summary>
+    public long Bytes { get; private set; }
+
+    public override bool Offer(Value[] row)
+    {
+        _offered++;
+        return IsWanted(row);
+    }
+
+    public override void Add(Evaluation evaluation) => Keep(evaluation.Row);
+
+    public override IEnumerable<Step> Export(RecordWriter part)
+    {
+        part.Record.Encode(Value.Of(_offered));
+        part.EndRecord();
+        foreach (byte[] row in _best?.UnorderedItems.Select(item => item.Element) ?? _rows)
+        {
+            Decode(row, _scratch);
+            part.Record.Encode(_scratch);
+            if (part.EndRecord())
+            {
+                yield return default;
+            }
+        }
+    }
+
+    public override void Import(ref ValueReader record, bool isFirstOfPart)
+    {
+        if (isFirstOfPart)
+        {
+            double offered = record.Read().Number;
+            _offered += offered >= 0 && _offered + offered < ExactMax ? (long)offered : throw ValueReader.Damaged();
+            return;
+        }
+
+        record.Read(_scratch);
+        if (IsWanted(_scratch))
+        {
+            Keep(_scratch);
+        }
+    }
+
+    public override IEnumerable<Step> Finish()
+    {
+        foreach (byte[] row in _best?.UnorderedItems.Select(item => item.Element) ?? [])
+        {
+            Append(row);
+            if (_budget.Meter.EndsStep())
+            {
+                yield return default;
+            }
+        }
+
+        _best?.Clear();
+        _best?.TrimExcess();
+        foreach (Step step in _isSorted ? [] : SlicedSort.Sort(_rows, Compare, _budget.Meter))
+        {
+            yield return step;
+        }
+    }
+
+    public override void Read(int position, Value[] row)
+    {
+        Decode(_rows[_sorting.Offset + position], row);
+        row[Pipeline.RankColumn] = Value.Of(position);
+    }
+
+    private void Decode(byte[] encoded, Value[] row)
+    {
+        var reader = new ValueReader(encoded);
+        for (int i = 0; i < _sorting.Keys.Length; i++)
+        {
+            reader.Read();
+        }
+
+        reader.Read(row);
+    }
+
+    private bool IsWanted(Value[] row)
+    {
+        if (_best is null || _best.Count < _keptMax)
+        {
+            return true;
+        }
+
+        if (_keptMax == 0)
+        {
+            return false;
+        }
+
+        var worst = new ValueReader(_best.Peek());
+        int order = 0;
+        for (int i = 0; order == 0 && i < _sorting.Keys.Length + Pipeline.FirstColumn; i++)
+        {
+            order = Compare(i, row[i < _sorting.Keys.Length ? _sorting.Keys[i].Column : i - _sorting.Keys.Length], worst.Read());
+        }
+
+        return order < 0;
+    }
+
+    private void Keep(Value[] row)
+    {
+        long size = 0;
+        foreach (SortColumn key in _sorting.Keys)
+        {
+            size += ValueWriter.SizeOf(row[key.Column]);
+        }
+
+        foreach (Value value in row)
+        {
+            size += ValueWriter.SizeOf(value);
+        }
+
+        AggregateLimits.CheckRowBytes(size);
+        _budget.Meter.AddBytes(4 * size);
+        _encoded.Reset();
+        foreach (SortColumn key in _sorting.Keys)
+        {
+            _encoded.Encode(row[key.Column]);
+        }
+
+        _encoded.Encode(row);
+        Account(_encoded.Pending.Length + QueryBudget.ArrayOverheadBytes);
+        byte[] kept = _encoded.Pending.ToArray();
+        if (_best is null)
+        {
+            Append(kept);
+        }
+        else if (_best.Count < _keptMax)
+        {
+            _best.Enqueue(kept, kept);
+        }
+        else
+        {
+            Account(-(_best.DequeueEnqueue(kept, kept).Length + QueryBudget.ArrayOverheadBytes));
+        }
+    }
+
+    private void Account(long bytes)
+    {
+        _budget.Take(bytes);
+        Bytes += bytes;
+    }
+
+    private void Append(byte[] row)
+    {
+        _isSorted = _isSorted && (_rows.Count == 0 || Compare(_rows[^1], row) <= 0);
+        _rows.Add(row);
+    }
+
+    private int Compare(byte[] left, byte[] right)
+    {
+        ValueReader lefts = new(left), rights = new(right);
+        int order = 0;
+        for (int i = 0; order == 0 && i < _sorting.Keys.Length + Pipeline.FirstColumn; i++)
+        {
+            order = Compare(i, lefts.Read(), rights.Read());
+        }
+
+        return order;
+    }
+
+    /// <summary>Compares the values at one place: the sort keys, then the rank, then the key. Rows without a value come last in both directions.</summary>
+    private int Compare(int place, in Value left, in Value right)
+    {
+        _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));
+        if (place == _sorting.Keys.Length + Pipeline.KeyColumn)
+        {
+            return KeyOrder.Compare(left.Bytes, right.Bytes);
+        }
+
+        bool isReversed = left.Kind == ValueKind.Missing || right.Kind == ValueKind.Missing
+            || (place < _sorting.Keys.Length && _sorting.Keys[place].IsDescending);
+        return isReversed ? Value.Compare(right, left) : Value.Compare(left, right);
+    }
+}
