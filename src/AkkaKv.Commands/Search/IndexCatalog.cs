@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
+using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
@@ -20,6 +21,7 @@ public sealed class IndexCatalog : IDisposable
     {
         _engine = engine;
         Updates = new IndexUpdates(engine);
+        Cursors = new CursorTable(randomSeed);
     }
 
     /// <summary>The indexes, in the order of their names.</summary>
@@ -29,6 +31,9 @@ public sealed class IndexCatalog : IDisposable
     public bool KeepsOnlyDefinitions { get; set; }
 
     internal IndexUpdates Updates { get; }
+
+    /// <summary>The open cursors of FT.AGGREGATE.</summary>
+    internal CursorTable Cursors { get; }
 
     /// <summary>The index with this name or alias, or null.</summary>
     public CatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
@@ -151,6 +156,7 @@ public sealed class IndexCatalog : IDisposable
         _engine.Queries.Restart(entry);
         _byName.Remove(entry.Definition.Name);
         _byAlias.Where(alias => alias.Value == entry).ToList().ForEach(alias => _byAlias.Remove(alias.Key));
+        Cursors.DropOfIndex(entry.Definition.Name);
         Updates.Unwatch(entry);
         entry.Drop();
     }
@@ -180,7 +186,7 @@ public sealed class IndexCatalog : IDisposable
 
     internal bool RemoveAlias(string alias) => _byAlias.Remove(alias);
 
-    /// <summary>Several times a second: closes idle cursors, gives memory back, and takes up work that had to rest.</summary>
+    /// <summary>Several times a second: closes idle cursors, and takes up work that had to rest.</summary>
     internal void Cron(long nowMs)
     {
         if (_byName.Count == 0)
@@ -188,6 +194,7 @@ public sealed class IndexCatalog : IDisposable
             return;
         }
 
+        Cursors.ExpireIdle(nowMs);
         foreach (CatalogEntry entry in _byName.Values)
         {
             if (!entry.IsBuilt || entry.HasGraph)

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers;
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Search.Shards;
 using static AkkaKv.Commands.Table.CommandFlags;
@@ -15,6 +16,14 @@ internal static class SearchRows
             Routing = Route.Owners(MergeBy.CommonElements),
             Summary = "Returns the names of all indexes.",
             Complexity = "O(N)",
+        },
+        new("ft.aggregate", -3, "1.1.0", ReadOnly, SearchCommand.Of(QueryCommands.Aggregate))
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.Query,
+            Summary = "Groups, computes and sorts over the documents that match a query.",
+            Syntax = "index query [option+]",
+            Complexity = "O(N) for N matching documents",
         },
         new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.AddAlias, ShardDefinitions.HasAlias))
         {
@@ -55,6 +64,38 @@ internal static class SearchRows
             Summary = "Creates an index of hashes or JSON documents.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
+        },
+        new("ft.cursor", -2, "1.1.0", None)
+        {
+            Categories = AclCategories.Search,
+            Routing = Route.AnyShard,
+            Summary = "Commands on the cursors of FT.AGGREGATE.",
+            Subcommands =
+            [
+                new("del", 4, "1.1.0", ReadOnly, SearchCommand.Of(CursorCommands.Delete))
+                {
+                    Categories = AclCategories.Search,
+                    Routing = Route.ByQueryCursor,
+                    Summary = "Closes a cursor.",
+                    Syntax = "index cursor_id.int",
+                    Complexity = "O(1)",
+                },
+                new("help", 2, "1.1.0", Loading | Stale, HelpCommand.Run)
+                {
+                    Categories = AclCategories.Search,
+                    Routing = Route.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("read", -4, "1.1.0", ReadOnly, SearchCommand.Of(CursorCommands.Read))
+                {
+                    Categories = AclCategories.Search,
+                    Routing = Route.ByQueryCursor,
+                    Summary = "Returns the next rows of a cursor.",
+                    Syntax = "index cursor_id.int [COUNT=read_size.int]",
+                    Complexity = "O(N) for N rows",
+                },
+            ],
         },
         new("ft.drop", -2, "1.0.0", Write, ShardDefinitions.Of(DropCommands.Drop, ShardDefinitions.LacksIndex))
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Search;
+using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Handlers.Search;
@@ -29,6 +30,8 @@ internal static class IndexCommands
     {
         CatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Updates.Apply(context.NowMs);
-        IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Figures, entry.BuiltShare, new IndexUsage { Queries = entry.Queries });
+        CursorTable cursors = context.Engine.Indexes.Cursors;
+        var usage = new IndexUsage(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);
+        IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Figures, entry.BuiltShare, usage);
     }
 }

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Search.Shards;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Searching;
@@ -14,11 +15,16 @@ internal static class QueryCommands
 {
     public static void Search(CommandContext context) => Run(context, ReadSearch);
 
+    public static void Aggregate(CommandContext context) => Run(context, ReadAggregate);
+
     /// <summary>The name is not the error's first word, which clients and routers take for its kind.</summary>
     public static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"No such index {ErrorText.Shown(context.Args[1])}");
 
     private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>
         SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));
+
+    private static IQueryRequest ReadAggregate(CommandContext context, in Arguments request, IndexDefinition index) =>
+        AggregateRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
 
     private static void Run(CommandContext context, RequestReader read)
     {

@@ -119,7 +119,7 @@ internal static class ShardQueries
             throw new SearchException("TRYAGAIN This shard has no slots any more");
         }
 
-        context.Engine.Queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, new QueryScope { NowMs = nowMs, Reply = reply }));
+        context.Engine.Queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, new QueryScope { NowMs = nowMs, Reply = reply, Slots = cluster.Owns }));
     }
 
     private static void CheckLength(OutputBuffer part, long bytesMax)

@@ -9,11 +9,15 @@ internal static class SearchSamples
     public static readonly CommandSample[] All =
     [
         new("ft._list", "FT._LIST", ReplyShape.Set, Create),
+        new("ft.aggregate", "FT.AGGREGATE i * WITHCURSOR", ReplyShape.Array, Create),
         new("ft.aliasadd", Alias, ReplyShape.Ok, Create),
         new("ft.aliasdel", "FT.ALIASDEL a", ReplyShape.Ok, Create, Alias),
         new("ft.aliasupdate", "FT.ALIASUPDATE a i", ReplyShape.Ok, Create),
         new("ft.alter", "FT.ALTER i SCHEMA ADD n NUMERIC", ReplyShape.Ok, Create),
         new("ft.create", Create, ReplyShape.Ok),
+        new("ft.cursor|del", "FT.CURSOR DEL i 1", ReplyShape.Error, Create),
+        new("ft.cursor|help", "FT.CURSOR HELP", ReplyShape.Array),
+        new("ft.cursor|read", "FT.CURSOR READ i 1", ReplyShape.Error, Create),
         new("ft.drop", "FT.DROP i", ReplyShape.Ok, Create),
         new("ft.dropindex", "FT.DROPINDEX i", ReplyShape.Ok, Create),
         new("ft.info", "FT.INFO i", ReplyShape.Map, Create),

@@ -1,0 +1,27 @@
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>FT.CURSOR.</summary>
+internal static class CursorCommands
+{
+    /// <summary>It has no timeout, because a batch that is given up closes the cursor.</summary>
+    public static void Read(CommandContext context)
+    {
+        (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));
+        var request = new OwnedArguments(context.Args);
+        context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => indexes.Cursors.Read(request.View, index, user, reply));
+    }
+
+    public static void Delete(CommandContext context)
+    {
+        context.Engine.Indexes.Cursors.Delete(context.Args, IndexName(context), OwnerOf(context));
+        context.Reply.Ok();
+    }
+
+    /// <summary>The user to whom the client's cursors belong.</summary>
+    public static string OwnerOf(CommandContext context) => context.Session.Account?.Name ?? "";
+
+    private static string IndexName(CommandContext context) => context.FindIndex(2, SearchCommand.UnknownIndex).Definition.Name;
+}
