@@ -189,11 +189,16 @@ internal sealed class WaitingSessions(CommandEngine engine)
             [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => isConcerned(Slots.KeySlot.Of(awaited.Key))))];
         foreach (ClientSession session in concerned)
         {
-            var wait = (BlockedOnKeys)session.Blocked!;
-            Remove(session);
-            session.Blocked = new BlockedByMove(wait.Request) { DeadlineMs = long.MaxValue };
-            Add(session);
+            HoldBack(session, ((BlockedOnKeys)session.Blocked!).Request);
         }
+    }
+
+    /// <summary>Ends the wait of a session without a reply. Its request runs again after the next <see cref="SlotsDecided"/>.</summary>
+    public void HoldBack(ClientSession session, OwnedArguments request)
+    {
+        Remove(session);
+        session.Blocked = new BlockedByMove(request) { DeadlineMs = long.MaxValue };
+        Add(session);
     }
 
     /// <summary>Ends the WAITAOFs for which enough disks have what was written.</summary>

@@ -137,6 +137,13 @@ internal sealed class QueryScheduler(CommandEngine engine)
                 isAnswered = blocked.Query.Advance(nowMs);
             }
         }
+        catch (RepeatRequestException)
+        {
+            engine.Waiting.HoldBack(session, blocked.Request);
+            engine.Waiting.SlotsDecided();
+            _hasFinished = true;
+            return;
+        }
         catch (Exception e)
         {
             // A defect in one query must not cost the client in whose turn it runs.

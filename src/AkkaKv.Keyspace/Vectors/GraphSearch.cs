@@ -36,6 +36,9 @@ internal sealed unsafe class GraphSearch
     /// <summary>The working memory of this thread.</summary>
     public static GraphSearch Current => _current ??= new GraphSearch();
 
+    /// <summary>Whether the last search has ended for lack of effort.</summary>
+    public bool HasUsedUpEffort { get; private set; }
+
     /// <summary>Encodes a vector as a node without links, which is valid until the next call.</summary>
     public GraphNode* QueryOf(VectorFormat format, ReadOnlySpan<float> vector)
     {
@@ -57,6 +60,7 @@ internal sealed unsafe class GraphSearch
         where TFilter : struct, INodeFilter
     {
         _found.Count = 0;
+        HasUsedUpEffort = false;
         for (var id = 0; id < graph->Count; id++)
         {
             var candidate = Candidate.Of(graph->Distance(query, graph->Nodes[id]), id);
@@ -107,7 +111,10 @@ internal sealed unsafe class GraphSearch
             }
 
             if (open.Count == 0 || effort <= 0 || !IsNearEnough(open.Least, ef))
+            {
+                HasUsedUpEffort = effort <= 0;
                 return SortFound();
+            }
 
             // Without a branch, because whether a neighbour was visited is unpredictable.
             freshCount = 0;

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Vectors;
 internal unsafe interface INodeLabels
 {
     /// <summary>The node's label, or a negative number if it is not wanted. A node may be asked about twice if the graph changes during the walk.</summary>
-    int LabelOf(GraphNode* node, float distance);
+    int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
 }
 
 /// <summary>
@@ -99,7 +99,7 @@ internal sealed unsafe class GraphWalk
                     continue;
                 NodePrefetch.Links(node);
                 open.Push(candidate);
-                if (labels.LabelOf(node, distance) is >= 0 and var label && candidate > _radius)
+                if (labels.LabelOf(graph, node, distance) is >= 0 and var label && candidate > _radius)
                     Keep(Candidate.Of(distance, label));
             }
 

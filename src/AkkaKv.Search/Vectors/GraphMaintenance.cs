@@ -176,6 +176,6 @@ internal sealed unsafe class GraphMaintenance
 
     private readonly struct Ids : INodeLabels
     {
-        public int LabelOf(GraphNode* node, float distance) => node->Id;
+        public int LabelOf(GraphRoot* graph, GraphNode* node, float distance) => node->Id;
     }
 }

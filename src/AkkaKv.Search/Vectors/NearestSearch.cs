@@ -51,7 +51,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         }
     }
 
-    public unsafe int LabelOf(GraphNode* node, float distance) =>
+    public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance) =>
         VectorIndex.DocumentOf(node) is >= 0 and var document && Passes(document) && _memory.Seen.Add(document) ? document : -1;
 
     private IEnumerable<Step> Collect(int count)

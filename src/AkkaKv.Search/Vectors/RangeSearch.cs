@@ -46,7 +46,7 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
     }
 
     /// <summary>Every node counts for the walk, whatever the filter says: the range alone decides how far it goes.</summary>
-    public unsafe int LabelOf(GraphNode* node, float distance)
+    public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance)
     {
         if (distance <= (float)_radius && !_isStopped)
             Consider(VectorIndex.DocumentOf(node));

@@ -10,11 +10,13 @@ namespace AkkaKv.Commands.Handlers.VectorSets;
 /// <summary>VSIM key ELE|FP32|VALUES vector [option …].</summary>
 internal static class SimilarityCommand
 {
-    private const int CountDefault = 10;
-    private const int EfDefault = 100;
-
     /// <summary>The default of FILTER-EF, for each result that is asked for.</summary>
     private const int EffortPerResult = 100;
+
+    // A search within these limits takes a millisecond or two, and allocates nothing.
+    private const int ShortSearchSteps = 20;
+    private const int ShortReplyMax = 4096;
+    private const int ShortFilterSteps = 1 << 18;
 
     public static void Run(CommandContext context)
     {
@@ -31,23 +33,62 @@ internal static class SimilarityCommand
 
         VectorSetView set = entry.ReadVectorSet();
         int index = 2;
-        if (!TryReadQuery(context, set, ref index, out Span<float> query) || !TryReadOptions(context, index, out Options options))
+        if (!TryReadQuery(context, set, ref index, out Span<float> query) || !TryReadOptions(context, index, out SimilarityOptions options))
         {
             return;
         }
 
         // The set's size bounds the memory of a search, whatever COUNT and EF say.
         int count = (int)Math.Min(options.Count, set.Count);
-        int ef = (int)Math.Clamp(options.Ef, count, set.Count);
-        long effort = options.Effort > 0 ? options.Effort : (long)count * EffortPerResult;
-        FilterEvaluator? filter = options.HasFilter ? VectorWorkspace.OfThread.Evaluator : null;
-        filter?.Begin(set.Count);
-        VectorMatches matches = options.IsExact ? set.Scan(query, count, filter) : set.Search(query, ef, filter, effort);
-        filter?.Trim();
-        if (context.Require(filter is not { IsExhausted: true }, "ERR FILTER expression takes too many steps"u8))
+        var limits = new SearchLimits(
+            count, (int)Math.Clamp(options.Ef, count, set.Count), !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
+
+        // The invalidation of a key that changes during a search in steps would reach a caching client before the reply that it is meant for.
+        if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
-            Reply(context.Reply, matches, options);
+            LongSimilaritySearch.Start(context, set, query, limits, options);
         }
+    }
+
+    /// <summary>False if the search must be short and is not. What a filter costs shows only in the attempt.</summary>
+    private static bool TryAnswerAtOnce(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
+    {
+        long comparisonsMax = mustBeShort ? ShortSearchSteps * set.ComparisonsPerStep : long.MaxValue;
+        long visitsMax = set.Count <= comparisonsMax ? long.MaxValue : Math.Max(1, comparisonsMax / set.ComparisonsPerVisit);
+        if (mustBeShort && (limits.Count > ShortReplyMax || (limits.IsExact ? set.Count > comparisonsMax : limits.Ef > visitsMax)))
+        {
+            return false;
+        }
+
+        FilterEvaluator? filter = options.HasFilter ? VectorWorkspace.OfThread.Evaluator : null;
+        filter?.Begin(set.Count, mustBeShort ? ShortFilterSteps : long.MaxValue);
+        VectorMatches matches = limits.IsExact ? set.Scan(query, limits.Count, filter) : set.Search(query, limits.Ef, filter, Math.Min(limits.Effort, visitsMax));
+        filter?.Trim();
+        bool isExhausted = filter is { IsExhausted: true };
+        if (mustBeShort && (isExhausted || (matches.HasUsedUpEffort && visitsMax < limits.Effort)))
+        {
+            return false;
+        }
+
+        if (isExhausted)
+        {
+            context.Reply.Error(FilterEvaluator.ExhaustedError);
+            return true;
+        }
+
+        int count = 0;
+        while (count < Math.Min(matches.Count, limits.Count) && options.IsNearEnough(matches.DistanceAt(count)))
+        {
+            count++;
+        }
+
+        options.ReplyHead(context.Reply, count);
+        for (int index = 0; index < count; index++)
+        {
+            options.ReplyMatch(context.Reply, matches[index].Name, matches.DistanceAt(index), matches[index].Attributes);
+        }
+
+        return true;
     }
 
     private static bool TryReadQuery(CommandContext context, scoped VectorSetView set, scoped ref int index, out Span<float> query)
@@ -85,9 +126,9 @@ internal static class SimilarityCommand
         return context.Require(VectorArguments.IsMeasurable(query), VectorArguments.InvalidVector);
     }
 
-    private static bool TryReadOptions(CommandContext context, int first, out Options options)
+    private static bool TryReadOptions(CommandContext context, int first, out SimilarityOptions options)
     {
-        options = new Options();
+        options = new SimilarityOptions();
         for (int index = first; index < context.Args.Count; index++)
         {
             if (!TryReadFlag(context, index, ref options) && !TryReadValue(context, index++, ref options))
@@ -99,7 +140,7 @@ internal static class SimilarityCommand
         return true;
     }
 
-    private static bool TryReadFlag(CommandContext context, int index, ref Options options)
+    private static bool TryReadFlag(CommandContext context, int index, ref SimilarityOptions options)
     {
         (bool isScores, bool isAttributes, bool isTruth) = (context.IsWord(index, "WITHSCORES"u8), context.IsWord(index, "WITHATTRIBS"u8), context.IsWord(index, "TRUTH"u8));
         options.WithScores |= isScores;
@@ -109,7 +150,7 @@ internal static class SimilarityCommand
     }
 
     /// <summary>Reads an option with the value behind it. False: the error is written.</summary>
-    private static bool TryReadValue(CommandContext context, int index, ref Options options)
+    private static bool TryReadValue(CommandContext context, int index, ref SimilarityOptions options)
     {
         if (context.IsOption(index, "COUNT"u8))
         {
@@ -151,59 +192,5 @@ internal static class SimilarityCommand
             _ => $"ERR syntax error in FILTER expression near: {Encoding.Latin1.GetString(filter[errorAt..])}",
         });
         return false;
-    }
-
-    private static void Reply(ReplyWriter reply, VectorMatches matches, in Options options)
-    {
-        int count = 0;
-        while (count < Math.Min(matches.Count, options.Count) && matches.DistanceAt(count) / 2 <= (float)options.Epsilon)
-        {
-            count++;
-        }
-
-        int details = (options.WithScores ? 1 : 0) + (options.WithAttributes ? 1 : 0);
-        bool isMap = details > 0 && reply.RespVersion == 3;
-        if (isMap)
-        {
-            reply.Map(count);
-        }
-        else
-        {
-            reply.Array((long)count * (1 + details));
-        }
-
-        for (int index = 0; index < count; index++)
-        {
-            VectorElement element = matches[index];
-            reply.Bulk(element.Name);
-            if (isMap && details > 1)
-            {
-                reply.Array(details);
-            }
-
-            if (options.WithScores)
-            {
-                reply.Double(1.0 - (matches.DistanceAt(index) / 2.0));
-            }
-
-            if (options.WithAttributes)
-            {
-                ElementCommands.ReplyAttributes(reply, element.Attributes);
-            }
-        }
-    }
-
-    private struct Options()
-    {
-        public long Count = CountDefault;
-        public long Ef = EfDefault;
-
-        /// <summary>FILTER-EF; 0 if it is not given.</summary>
-        public long Effort;
-        public double Epsilon = double.PositiveInfinity;
-        public bool WithScores;
-        public bool WithAttributes;
-        public bool IsExact;
-        public bool HasFilter;
     }
 }

@@ -64,6 +64,9 @@ public readonly unsafe ref struct VectorMatches
     /// <summary>Number of matches.</summary>
     public int Count => _candidates.Length;
 
+    /// <summary>Whether the search has ended because it could follow no more links.</summary>
+    public bool HasUsedUpEffort { get; internal init; }
+
     /// <summary>The element of a match.</summary>
     public VectorElement this[int index] => new(_graph, _graph->Nodes[Candidate.IdOf(_candidates[index])]);
 

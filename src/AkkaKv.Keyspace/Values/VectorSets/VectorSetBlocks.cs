@@ -51,6 +51,7 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
     {
         root->Names = default;
         root->AttributeCount = 0;
+        root->Identity = 0;
         try
         {
             Graph.CopyFrom(&source->Graph);

@@ -20,6 +20,9 @@ internal unsafe struct VectorSetRoot
     /// <summary>See <see cref="VectorSetView.Insertions"/>.</summary>
     public long Insertions;
 
+    /// <summary>See <see cref="VectorSetView.GetIdentity"/>; 0 until it is asked for.</summary>
+    public long Identity;
+
     /// <summary>How many elements have attributes.</summary>
     public int AttributeCount;
 

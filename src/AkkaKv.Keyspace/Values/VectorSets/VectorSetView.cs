@@ -13,6 +13,8 @@ public interface IAttributeFilter
 /// <summary>A vector set for reading. Valid until the next change to its database.</summary>
 public readonly unsafe ref struct VectorSetView
 {
+    private static long _lastIdentity;
+
     private readonly VectorSetRoot* _root;
 
     internal VectorSetView(VectorSetRoot* root) => _root = root;
@@ -32,7 +34,18 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>How many vectors were added or replaced, which is VINFO's <c>hnsw-max-node-uid</c>. A loaded set starts at the largest node id of its file.</summary>
     public long Insertions => _root->Insertions;
 
+    /// <summary>How many vectors are compared with a query in about 100 microseconds.</summary>
+    public int ComparisonsPerStep => GraphWalk.ComparisonsPerStep(_root->Graph.Format);
+
+    /// <summary>About how many vectors a search compares for each element whose links it follows.</summary>
+    public int ComparisonsPerVisit => _root->Graph.RoomIn(1) / 2;
+
+    internal GraphRoot* Graph => &_root->Graph;
+
     private CountedTree Names => new(&_root->Names, null!);
+
+    /// <summary>A number that no other set of the process has. It stays while the set changes or moves in memory, and is not saved.</summary>
+    public long GetIdentity() => _root->Identity != 0 ? _root->Identity : _root->Identity = Interlocked.Increment(ref _lastIdentity);
 
     /// <summary>Finds an element in O(log n).</summary>
     public bool TryFind(ReadOnlySpan<byte> name, out VectorElement element)
@@ -60,9 +73,10 @@ public readonly unsafe ref struct VectorSetView
         var search = GraphSearch.Current;
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
-        return new VectorMatches(graph, filter is null
+        var found = filter is null
             ? search.Nearest(graph, node, ef, default(AnyNode), long.MaxValue)
-            : search.Nearest(graph, node, ef, new ByAttributes(filter), effort > 0 ? effort : long.MaxValue));
+            : search.Nearest(graph, node, ef, new ByAttributes(filter), effort > 0 ? effort : long.MaxValue);
+        return new VectorMatches(graph, found) { HasUsedUpEffort = search.HasUsedUpEffort };
     }
 
     /// <summary>Exactly the <paramref name="count"/> nearest elements, by a visit to all. The arguments are those of <see cref="Search"/>.</summary>
@@ -77,7 +91,8 @@ public readonly unsafe ref struct VectorSetView
 
     private VectorElement ElementOf(TreePlace place) => new(&_root->Graph, ElementParts.Of(place.Element)->Node);
 
-    private readonly struct ByAttributes(IAttributeFilter filter) : INodeFilter
+    /// <summary>Lets the graph ask an <see cref="IAttributeFilter"/>.</summary>
+    internal readonly struct ByAttributes(IAttributeFilter filter) : INodeFilter
     {
         public bool Accepts(GraphNode* node) => ElementParts.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
     }

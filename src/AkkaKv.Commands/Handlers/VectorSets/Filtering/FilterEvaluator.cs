@@ -6,6 +6,8 @@ namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 /// <summary>Runs a <see cref="FilterProgram"/> on the attributes of one element after another.</summary>
 internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
 {
+    public const string ExhaustedError = "ERR FILTER expression takes too many steps";
+
     private const int KeptLength = 4096;
 
     /// <summary>A longer string is 0 as a number, as in Redis.</summary>
@@ -28,8 +30,8 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>Whether the search has used up its steps. No element has been accepted since, so its result is wrong.</summary>
     public bool IsExhausted => _stepsLeft < 0;
 
-    /// <summary>Begins a search in a set of so many elements.</summary>
-    public void Begin(long elements) => _stepsLeft = StepsBase + (elements * StepsPerElement);
+    /// <summary>Begins a search in a set of so many elements, with no more steps than <paramref name="stepsMax"/>.</summary>
+    public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
     /// <summary>Whether the filter is true of these attributes. It never is if one of its fields is missing or an object, even behind an <c>or</c>.</summary>
     public bool Accepts(ReadOnlySpan<byte> attributes)
