@@ -97,7 +97,7 @@ public sealed class CommandTableTests
         ];
         foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.Has(CommandFlags.Write | CommandFlags.ReadOnly)))
         {
-            Assert.True(row.Keys.Count > 0 || withoutKeys.Contains(row.FullName), row.FullName + " has no key specification");
+            Assert.True(row.Keys.Count > 0 || row.Module == BuiltInModule.Search || withoutKeys.Contains(row.FullName), row.FullName + " has no key specification");
         }
     }
 

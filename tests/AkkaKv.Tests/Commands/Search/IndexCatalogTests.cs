@@ -176,11 +176,11 @@ public sealed class IndexCatalogTests : IDisposable
     public void An_indexed_write_takes_no_managed_memory()
     {
         ClientSession session = _node.Client.Session;
-        Protocol.OwnedArguments[] requests =
-            [.. new[] { "HSET d:1 t blue n 7", "DEL d:1", "HSET d:1 t red n 8" }.Select(line => new Protocol.OwnedArguments([.. line.Split(' ').Select(System.Text.Encoding.ASCII.GetBytes)]))];
+        AkkaKv.Protocol.OwnedArguments[] requests =
+            [.. new[] { "HSET d:1 t blue n 7", "DEL d:1", "HSET d:1 t red n 8" }.Select(line => new AkkaKv.Protocol.OwnedArguments([.. line.Split(' ').Select(System.Text.Encoding.ASCII.GetBytes)]))];
         Assert.Equal(0, ManagedMemory.TakenBy(() =>
         {
-            foreach (Protocol.OwnedArguments request in requests)
+            foreach (AkkaKv.Protocol.OwnedArguments request in requests)
             {
                 _node.Engine.Execute(session, request.View, _node.NowMs);
                 session.Output.Consume(session.Output.Length);
