@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Keyspace.Values.Json.Paths;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Schema;
@@ -23,7 +24,11 @@ public static class DefinitionParser
             ParsePath(scoreField, "SCORE_FIELD", index);
         }
 
-        return cursor.Remaining > 0 ? AddFields(cursor, index) : throw new SearchException("Fields arguments are missing");
+        index = cursor.Remaining > 0 ? AddFields(cursor, index) : throw new SearchException("Fields arguments are missing");
+
+        // Tools and loads judge a definition without making an index of it.
+        _ = DocumentFilter.Of(index);
+        return index;
     }
 
     /// <summary>The definition that a whole FT.ALTER makes of <paramref name="index"/>. The old fields keep their numbers.</summary>
