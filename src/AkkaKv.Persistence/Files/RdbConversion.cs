@@ -15,6 +15,9 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
 {
     private const int ChunkSize = 1024 * 1024;
 
+    /// <summary>Whether search indexes, and what else a search module has saved, are left out. Otherwise a file with them is refused.</summary>
+    public bool DropsIndexes { get; init; }
+
     /// <summary>Converts; returns why it cannot, or null. The target is written only if it does not exist and the dialect holds every key.</summary>
     /// <param name="source">An RDB file.</param>
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
@@ -32,6 +35,10 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
             Load(source, loader);
             if (loader.SkippedModules is [var module, ..])
                 return $"{source}: it holds data of the module {module}, which would be lost";
+            if (!DropsIndexes && NewerKey.OfIndexes(loader.Indexes.Requests) is { } index)
+                return $"the search index {NewerKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the other server";
+            if (!DropsIndexes && loader.Indexes.Losses is [var loss, ..])
+                return $"{source}: {loss}. Add --without-indexes to accept that";
             if (FindObstacle(store, dialect) is { } obstacle)
                 return obstacle;
             if (!dialect.Holds(ValueFeature.ValkeyLibrary) && NewerKey.OfLibraries(loader.FunctionLibraries) is { } library)

@@ -42,6 +42,9 @@ public enum Dialect
 
     /// <summary><see cref="Redis80"/> with ReJSON and bf.</summary>
     Redis80WithModules,
+
+    /// <summary>Everything but search indexes: the releases of ours with the types of modules, before search was built in.</summary>
+    CurrentWithoutSearch,
 }
 
 /// <summary>What a value can have that Redis 7.0 does not know.</summary>
@@ -64,10 +67,13 @@ public enum ValueFeature
 
     /// <summary>A vector set, which Redis 8 has without loading a module.</summary>
     VectorSet,
+
+    /// <summary>Not of a value: the definition of a search index. Every other server passes over it in our snapshots, also a Redis with search.</summary>
+    SearchIndex,
 }
 
 /// <summary>A key that not every server can hold.</summary>
-/// <param name="Key">The key, or the first line of a library.</param>
+/// <param name="Key">The key, the first line of a library, or the name of a search index.</param>
 /// <param name="Feature">What its value has.</param>
 public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 {
@@ -84,6 +90,7 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
         ValueFeature.ValkeyLibrary => $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
         ValueFeature.ModuleType => $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
+        ValueFeature.SearchIndex => $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 
@@ -92,6 +99,9 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
         .Where(ValkeyGlobal.IsNeededBy)
         .Select(source => new NewerKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
         .FirstOrDefault();
+
+    /// <summary>The first index that these requests define, or null.</summary>
+    public static NewerKey? OfIndexes(IReadOnlyList<byte[][]> definitions) => definitions is [[_, var name, ..], ..] ? new NewerKey(name, ValueFeature.SearchIndex) : null;
 
     /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
     public static string Quote(ReadOnlySpan<byte> key)
@@ -118,6 +128,8 @@ public static class Dialects
     /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>
     public static bool Holds(this Dialect dialect, ValueFeature feature) => feature switch
     {
+        ValueFeature.SearchIndex => dialect == Dialect.Current,
+        _ when dialect == Dialect.CurrentWithoutSearch => true,
         ValueFeature.ModuleType => dialect is Dialect.Current or Dialect.Redis88WithModules or Dialect.Redis80WithModules or Dialect.Redis74WithModules or Dialect.Redis70WithModules,
         ValueFeature.VectorSet => dialect is Dialect.Current or Dialect.Redis88 or Dialect.Redis88WithModules or Dialect.Redis80 or Dialect.Redis80WithModules,
         _ => CoreHolds(dialect.Core(), feature),
@@ -126,7 +138,7 @@ public static class Dialects
     /// <summary>The dialect that is the same in everything but modules, and is named without them.</summary>
     public static Dialect Core(this Dialect dialect) => dialect switch
     {
-        Dialect.CurrentWithoutModules => Dialect.Current,
+        Dialect.CurrentWithoutModules or Dialect.CurrentWithoutSearch => Dialect.Current,
         Dialect.Redis88WithModules => Dialect.Redis88,
         Dialect.Redis80 or Dialect.Redis80WithModules or Dialect.Redis74WithModules => Dialect.Redis74,
         Dialect.Redis70WithModules => Dialect.Redis70,

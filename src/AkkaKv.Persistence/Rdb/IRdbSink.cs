@@ -1,3 +1,5 @@
+using AkkaKv.Persistence.Rdb.Indexes;
+
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
@@ -6,6 +8,9 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public interface IRdbSink : IRdbValueSink
 {
+    /// <summary>Takes what the file says about search indexes. Without it, the search modules count as any other.</summary>
+    SavedIndexes? Indexes => null;
+
     /// <summary>A name and value about the file: redis-ver, ctime, repl-id, repl-offset, repl-stream-db, … Unknown ones are to be ignored.</summary>
     void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 

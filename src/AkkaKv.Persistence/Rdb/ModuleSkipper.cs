@@ -14,18 +14,22 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     /// <summary>True while there are parts to come.</summary>
     public bool IsInside { get; private set; }
 
+    /// <summary>Gets the parts instead, until they end. Set it after a beginning.</summary>
+    public ModuleFields? Kept { get; set; }
+
     /// <summary>Reads which module's data follow and when the module wrote them.</summary>
-    public bool TryBegin(ref RdbCursor cursor, out string name)
+    public bool TryBegin(ref RdbCursor cursor, out ulong id)
     {
-        name = "";
-        if (!cursor.TryNumber(out var number) || !cursor.TryNumber(out var kind) || !cursor.TryNumber(out _))
+        if (!cursor.TryNumber(out id) || !cursor.TryNumber(out var kind) || !cursor.TryNumber(out _))
             return false;
         if (kind != (ulong)ModuleFieldKind.Unsigned)
             throw new RdbRefusedException("data of a module that do not say when they were written");
-        name = ModuleId.NameOf(number);
         IsInside = true;
         return true;
     }
+
+    /// <summary>The parts of a key's value follow.</summary>
+    public void BeginValue() => IsInside = true;
 
     /// <summary>Reads of how many kinds the notes are that modules have made about a key; each has a name, and parts like other data.</summary>
     public bool TryBeginKeyMetadata(ref RdbCursor cursor)
@@ -47,10 +51,14 @@ internal sealed class ModuleSkipper(RdbLimits limits)
             return true;
         }
 
-        if (!ModuleValueReader.TryField(ref cursor, _strings, out var kind, out _, out _))
+        if (!ModuleValueReader.TryField(ref cursor, _strings, out var kind, out var bits, out var text))
             return false;
         if (kind != ModuleFieldKind.End)
+        {
+            Kept?.Add(kind, bits, text);
             return true;
+        }
+
         if (_classes > 0)
             _classes--;
         IsInside = _awaitsClass = _classes > 0;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Persistence.Rdb.Indexes;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -25,6 +26,9 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The texts of the server's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries { get; init; } = [];
 
+    /// <summary>The requests that make the server's search indexes and their aliases.</summary>
+    public IReadOnlyList<byte[][]> IndexDefinitions { get; init; } = [];
+
     /// <summary>Whether commands follow it: the base of an append-only file.</summary>
     public bool IsAofBase { get; init; }
 
@@ -48,6 +52,8 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
         if (QuorumMembers.Count > 0)
             writer.Aux(QuorumMembersName, Encoding.UTF8.GetBytes(string.Join(',', QuorumMembers)));
+        if (IndexDefinitions.Count > 0)
+            writer.Aux(SavedIndexes.AuxName, IndexPayload.Create(IndexDefinitions));
         foreach (var library in FunctionLibraries)
             writer.FunctionLibrary(library);
     }

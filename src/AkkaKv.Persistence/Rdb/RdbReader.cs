@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Persistence.Rdb.Indexes;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -34,6 +36,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private string _writer = "";
     private Stage _stage = Stage.Header;
     private RdbKeyFacts _facts = RdbKeyFacts.Plain;
+    private string _moduleType = "";
 
     private enum Stage
     {
@@ -192,7 +195,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         if (_values.IsInside)
             return _values.TryContinue(ref cursor);
         if (_module.IsInside)
-            return _module.TryContinue(ref cursor);
+            return TryContinueModule(ref cursor);
         if (!cursor.TryByte(out var kind))
             return false;
         switch (kind)
@@ -229,10 +232,27 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
     private bool TryKey(byte type, ref RdbCursor cursor)
     {
-        if (!_first.TryRead(ref cursor, out var key) || !_values.TryBegin(type, key, _facts, ref cursor))
+        if (!_first.TryRead(ref cursor, out var key))
+            return false;
+        if (type == RdbValueType.Module && TrySkipSuggestions(key, ref cursor))
+            return true;
+        if (!_values.TryBegin(type, key, _facts, ref cursor))
             return false;
         _facts = RdbKeyFacts.Plain;
         KeyCount++;
+        return true;
+    }
+
+    /// <summary>Leaves the cursor where it is unless the value is of that type.</summary>
+    private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
+    {
+        var ahead = cursor;
+        if (sink.Indexes is not { } indexes || !ahead.TryNumber(out var id) || ModuleId.NameOf(id) != SavedIndexes.SuggestionsType)
+            return false;
+        cursor = ahead;
+        indexes.SkipSuggestions(key);
+        _module.BeginValue();
+        _facts = RdbKeyFacts.Plain;
         return true;
     }
 
@@ -240,6 +260,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     {
         if (!_first.TryRead(ref cursor, out var name) || !_second.TryRead(ref cursor, out var value))
             return false;
+        if (name.SequenceEqual(SavedIndexes.AuxName))
+            sink.Indexes?.ReadAux(value);
         sink.OnAux(name, value);
         return true;
     }
@@ -254,9 +276,26 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
     private bool TryModule(ref RdbCursor cursor)
     {
-        if (!_module.TryBegin(ref cursor, out var name))
+        if (!_module.TryBegin(ref cursor, out var id))
             return false;
-        sink.OnModuleSkipped(name);
+        _moduleType = ModuleId.NameOf(id);
+        if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, ModuleId.VersionOf(id), out var fields))
+            _module.Kept = fields;
+        else
+            sink.OnModuleSkipped(_moduleType);
+        return true;
+    }
+
+    private bool TryContinueModule(ref RdbCursor cursor)
+    {
+        if (!_module.TryContinue(ref cursor))
+            return false;
+        if (_module is { IsInside: false, Kept: { } fields })
+        {
+            _module.Kept = null;
+            sink.Indexes!.ReadModule(_moduleType, fields);
+        }
+
         return true;
     }
 

@@ -40,6 +40,8 @@ public sealed class StoreDump
         _writer.Flush();
         if (NewerKey.OfLibraries(preamble.FunctionLibraries) is { } library)
             _newerKeys.Add(library);
+        if (NewerKey.OfIndexes(preamble.IndexDefinitions) is { } index)
+            _newerKeys.Add(index);
     }
 
     /// <summary>True once the end of the RDB is written.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb.Indexes;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -32,6 +33,9 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
 
     /// <summary>The texts of the libraries of functions, which belong to the server and not to the store.</summary>
     public List<byte[]> FunctionLibraries { get; } = [];
+
+    /// <inheritdoc/>
+    public SavedIndexes Indexes { get; } = new();
 
     /// <summary>Names of modules whose data were passed over because they belong to no key.</summary>
     public List<string> SkippedModules { get; } = [];

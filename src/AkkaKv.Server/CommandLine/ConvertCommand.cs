@@ -31,10 +31,11 @@ internal static class ConvertCommand
         var server = new Option<string>("--for") { Description = "The oldest server that is to load it; with -modules, it has ReJSON and bf.", Required = true };
         server.AcceptOnlyFromAmong([.. Servers.Keys]);
         var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
+        var withoutIndexes = new Option<bool>("--without-indexes") { Description = "Leave out the definitions of search indexes, which no other server loads from the file." };
         var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
         var command = new Command("convert", "Write the data of an RDB file for Redis or Valkey, or name a key that the server cannot hold. The data must fit into memory.")
         {
-            source, target, server, aof, databases,
+            source, target, server, aof, withoutIndexes, databases,
         };
         command.SetAction(parsed =>
         {
@@ -44,7 +45,7 @@ internal static class ConvertCommand
                 return ExitCodes.WrongConfiguration;
             }
 
-            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, parsed.GetValue(databases));
+            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, parsed.GetValue(databases)) { DropsIndexes = parsed.GetValue(withoutIndexes) };
             string? problem = conversion.Convert(parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
             if (problem is null)
                 return ExitCodes.Ok;

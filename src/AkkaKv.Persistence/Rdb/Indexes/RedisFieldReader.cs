@@ -1,0 +1,154 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb.Indexes;
+
+/// <summary>Turns one field of a schema, as Redis's search module saves it, into its words in FT.CREATE.</summary>
+internal static class RedisFieldReader
+{
+    // The first encodings that have something.
+    private const int PathVersion = 18;
+    private const int VectorSizeVersion = 20;
+    private const int MultiVectorVersion = 21;
+    private const int CoordinatesVersion = 23;
+    private const int EpsilonVersion = 25;
+    private const int RerankVersion = 27;
+
+    private const ulong Sortable = 0x01;
+    private const ulong NoStem = 0x02;
+    private const ulong NoIndex = 0x04;
+    private const ulong Phonetic = 0x08;
+    private const ulong Unnormalized = 0x20;
+    private const ulong SuffixTrie = 0x40;
+    private const ulong IndexEmpty = 0x100;
+    private const ulong IndexMissing = 0x200;
+
+    private const ulong CaseSensitive = 0x01;
+
+    private static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "BFLOAT16", "FLOAT16", "INT8", "UINT8", "INT32", "INT64"];
+    private static readonly string[] Metrics = ["L2", "IP", "COSINE"];
+
+    private enum Kind : ulong
+    {
+        Text = 1,
+        Numeric = 2,
+        Geo = 4,
+        Tag = 8,
+        Vector = 16,
+        Shape = 32,
+    }
+
+    private enum Algorithm : ulong
+    {
+        Flat,
+        Hnsw,
+
+        /// <summary>A buffer in front of one of the graphs.</summary>
+        Tiered,
+        Vamana,
+    }
+
+    /// <summary>A string without the zero that ends it.</summary>
+    public static byte[] TakeText(this ModuleFields fields) => fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
+
+    /// <exception cref="InvalidDataException">The fields are not those of a schema.</exception>
+    public static void Read(ModuleFields fields, RequestWords words)
+    {
+        var name = fields.TakeText();
+        if (fields.Version >= PathVersion && fields.TakeNumber() == 1)
+            words.Add(fields.TakeText()).Add("AS");
+        words.Add(name);
+        var (kind, options) = ((Kind)fields.TakeNumber(), fields.TakeNumber());
+
+        // Its place among the sortable fields.
+        Skip(fields, 1);
+        ReadKind(fields, kind, words);
+        words.AddIf(Has(NoStem), "NOSTEM").AddIf(Has(Phonetic), "PHONETIC", "dm:en").AddIf(Has(SuffixTrie), "WITHSUFFIXTRIE")
+            .AddIf(Has(IndexEmpty), "INDEXEMPTY").AddIf(Has(IndexMissing), "INDEXMISSING")
+            .AddIf(Has(Sortable), "SORTABLE").AddIf(Has(Sortable) && Has(Unnormalized), "UNF").AddIf(Has(NoIndex), "NOINDEX");
+
+        bool Has(ulong option) => (options & option) != 0;
+    }
+
+    private static void ReadKind(ModuleFields fields, Kind kind, RequestWords words)
+    {
+        switch (kind)
+        {
+            case Kind.Text:
+                // Its place among the text fields.
+                Skip(fields, 1);
+                words.Add("TEXT").Add("WEIGHT").Add(fields.TakeDouble());
+                break;
+            case Kind.Tag:
+                words.Add("TAG").AddIf((fields.TakeNumber() & CaseSensitive) != 0, "CASESENSITIVE");
+                if (fields.TakeString() is [not 0] separator)
+                    words.Add("SEPARATOR").Add(separator.ToArray());
+                break;
+            case Kind.Numeric or Kind.Geo:
+                words.Add(kind == Kind.Geo ? "GEO" : "NUMERIC");
+                break;
+            case Kind.Vector:
+                ReadVector(fields, words);
+                break;
+            case Kind.Shape:
+                Skip(fields, fields.Version >= CoordinatesVersion ? 1 : 0);
+                words.Add("GEOSHAPE");
+                break;
+            default:
+                throw new InvalidDataException("a field has an unknown type");
+        }
+    }
+
+    private static void ReadVector(ModuleFields fields, RequestWords words)
+    {
+        var version = fields.Version;
+        Skip(fields, version >= VectorSizeVersion ? 1 : 0);
+        var algorithm = (Algorithm)fields.TakeNumber();
+        if (algorithm == Algorithm.Tiered)
+        {
+            algorithm = (Algorithm)fields.TakeNumber();
+
+            // When the buffer is emptied.
+            Skip(fields, 1);
+        }
+
+        var attributes = new RequestWords().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC").Add(TakeName(fields, Metrics));
+
+        // Whether a path may have several vectors follows from the path. The older encodings also have sizes of allocations.
+        Skip(fields, version >= MultiVectorVersion ? 1 : 0);
+        words.Add("VECTOR");
+        switch (algorithm)
+        {
+            case Algorithm.Flat:
+                Skip(fields, version < EpsilonVersion ? 2 : 0);
+                words.Add("FLAT");
+                break;
+            case Algorithm.Hnsw:
+                Skip(fields, version < EpsilonVersion ? 1 : 0);
+                attributes.Add("M").Add(fields.TakeNumber()).Add("EF_CONSTRUCTION").Add(fields.TakeNumber()).Add("EF_RUNTIME").Add(fields.TakeNumber());
+                if (version >= EpsilonVersion && fields.TakeDouble() is > 0 and var epsilon)
+                    attributes.Add("EPSILON").Add(epsilon);
+                Skip(fields, version >= RerankVersion ? 1 : 0);
+                words.Add("HNSW");
+                break;
+            case Algorithm.Vamana:
+                // Its compression and the sizes of its graph, and its epsilon.
+                Skip(fields, 5);
+                fields.TakeDouble();
+                words.Add("SVS-VAMANA");
+                break;
+            default:
+                throw new InvalidDataException("a vector field has an unknown algorithm");
+        }
+
+        words.AddCounted(attributes.Words);
+    }
+
+    private static string TakeName(ModuleFields fields, string[] names) =>
+        fields.TakeNumber() is var number && number < (ulong)names.Length ? names[number] : throw new InvalidDataException("a vector field has an unknown type or metric");
+
+    private static void Skip(ModuleFields fields, int numbers)
+    {
+        for (; numbers > 0; numbers--)
+            fields.TakeNumber();
+    }
+}

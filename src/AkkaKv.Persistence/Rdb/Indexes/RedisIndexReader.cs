@@ -1,0 +1,115 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb.Indexes;
+
+/// <summary>Turns one index, as Redis's search module saves it, into the requests that made it. Whether their options are served is for FT.CREATE to say.</summary>
+/// <remarks>
+/// The encodings 17 to 27 are known: from RediSearch 2.0 to Redis 8. A later one is tried as the last of them. Every field names its kind, so a change of the layout ends in an
+/// <see cref="InvalidDataException"/>.
+/// </remarks>
+internal sealed class RedisIndexReader(ModuleFields fields)
+{
+    private const int OldestVersion = 17;
+    private const int IndexAllVersion = 24;
+
+    private const ulong KeepsOffsets = 0x01;
+    private const ulong KeepsFields = 0x02;
+    private const ulong HasStopWords = 0x08;
+    private const ulong KeepsFrequencies = 0x10;
+    private const ulong KeepsHighlights = 0x40;
+    private const ulong HasManyTextFields = 0x80;
+    private const ulong HasSynonyms = 0x100;
+    private const ulong IsTemporary = 0x200;
+
+    private byte[] _name = [];
+
+    public string QuotedName => NewerKey.Quote(_name);
+
+    /// <summary>FT.CREATE, and FT.ALIASADD for each alias; none if no request can describe the index.</summary>
+    public List<byte[][]> Requests { get; } = [];
+
+    /// <inheritdoc cref="SavedIndexes.Losses"/>
+    public List<string> Losses { get; } = [];
+
+    /// <exception cref="InvalidDataException">The fields are not those of an index.</exception>
+    public void Read()
+    {
+        _name = fields.TakeText();
+        if (fields.Version < OldestVersion)
+            throw new InvalidDataException("the encoding is too old");
+        var flags = fields.TakeNumber();
+        var schema = new RequestWords();
+        for (var left = fields.TakeNumber(); left > 0; left--)
+            RedisFieldReader.Read(fields, schema);
+
+        var create = new RequestWords().Add("FT.CREATE").Add(_name);
+        var isEnglish = ReadRule(create);
+        create.AddIf((flags & KeepsOffsets) == 0, "NOOFFSETS").AddIf((flags & KeepsFields) == 0, "NOFIELDS").AddIf((flags & KeepsFrequencies) == 0, "NOFREQS")
+            .AddIf((flags & (KeepsOffsets | KeepsHighlights)) == KeepsOffsets, "NOHL").AddIf((flags & HasManyTextFields) != 0, "MAXTEXTFIELDS");
+
+        // Unlike all other strings, these are saved without a zero at the end.
+        if ((flags & HasStopWords) != 0)
+            create.Add("STOPWORDS").AddCounted(TakeList(() => fields.TakeString().ToArray()));
+        if ((flags & HasSynonyms) != 0 && SkipSynonyms())
+            Losses.Add($"The synonyms of the search index {QuotedName} are left out, because they are not served");
+        var timeoutMs = fields.TakeNumber();
+        if ((flags & IsTemporary) != 0)
+            create.Add("TEMPORARY").Add(timeoutMs / 1000);
+        var aliases = TakeList(fields.TakeText);
+
+        // The numbers of the other languages differ between versions.
+        if (!isEnglish)
+        {
+            Losses.Add($"The search index {QuotedName} is left out, because its LANGUAGE is not English");
+            return;
+        }
+
+        Requests.Add([.. create.Add("SCHEMA").Words, .. schema.Words]);
+        Requests.AddRange(aliases.Select(alias => (byte[][])["FT.ALIASADD"u8.ToArray(), alias, _name]));
+    }
+
+    /// <summary>Reads which keys the index covers. Returns whether their language is English.</summary>
+    private bool ReadRule(RequestWords create)
+    {
+        create.Add("ON").Add(fields.TakeText());
+        if (TakeList(fields.TakeText) is { Count: > 0 } prefixes)
+            create.Add("PREFIX").AddCounted(prefixes);
+        foreach (var option in (string[])["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"])
+        {
+            // Older versions save names such as __score for the three fields that nobody has named.
+            if (fields.TakeNumber() != 0 && fields.TakeText() is var text && !IsDefaultField(text))
+                create.Add(option).Add(text);
+        }
+
+        create.Add("SCORE").Add(fields.TakeDouble());
+        var language = fields.TakeNumber();
+
+        // INDEXALL only makes the query * faster.
+        if (fields.Version >= IndexAllVersion)
+            fields.TakeNumber();
+        return language == 0;
+    }
+
+    private static bool IsDefaultField(ReadOnlySpan<byte> name) => name.SequenceEqual("__language"u8) || name.SequenceEqual("__score"u8) || name.SequenceEqual("__payload"u8);
+
+    /// <summary>Each word has a list of its groups. Returns whether there is any.</summary>
+    private bool SkipSynonyms()
+    {
+        var words = fields.TakeNumber();
+        for (var left = words; left > 0; left--)
+        {
+            fields.TakeString();
+            TakeList(fields.TakeText);
+        }
+
+        return words > 0;
+    }
+
+    private List<byte[]> TakeList(Func<byte[]> take)
+    {
+        var items = new List<byte[]>();
+        for (var left = fields.TakeNumber(); left > 0; left--)
+            items.Add(take());
+        return items;
+    }
+}

@@ -1,0 +1,88 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb.Indexes;
+
+/// <summary>What an RDB says about search indexes, in our auxiliary field or in the data of Redis's and Valkey's search modules.</summary>
+public sealed class SavedIndexes
+{
+    /// <summary>The module type of the keys that FT.SUGADD makes.</summary>
+    internal const string SuggestionsType = "trietype0";
+
+    private const string IndexesType = "ft_index0";
+    private const string DictionariesType = "scdtype00";
+    private const string ValkeyType = "Vk-Search";
+    private const int NamedKeysMax = 10;
+
+    private readonly List<string> _losses = [];
+    private long _suggestionKeys;
+
+    /// <summary>The requests that make the indexes and their aliases, each index before its aliases.</summary>
+    public List<byte[][]> Requests { get; } = [];
+
+    /// <summary>Whether Redis has saved them. It serves options that are refused here.</summary>
+    public bool AreForeign { get; private set; }
+
+    /// <summary>A sentence for each thing of a search module that was left out.</summary>
+    public IReadOnlyList<string> Losses =>
+        _suggestionKeys > NamedKeysMax ? [.. _losses, $"{_suggestionKeys - NamedKeysMax} more keys with suggestions are left out"] : _losses;
+
+    /// <summary>The name of the auxiliary field, whose value is an <see cref="IndexPayload"/>.</summary>
+    internal static ReadOnlySpan<byte> AuxName => "akkakv-search-indexes"u8;
+
+    internal void ReadAux(ReadOnlySpan<byte> value) =>
+        Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
+
+    /// <summary>Returns whether the data that follow are a search module's. <paramref name="fields"/> is to collect them for <see cref="ReadModule"/>; null if they are passed over.</summary>
+    internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
+    {
+        fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
+        if (type == ValkeyType)
+            _losses.Add($"The search indexes of Valkey ({ValkeyType}) are left out, if there are any. Create them again with FT.CREATE");
+        return fields is not null || type == ValkeyType;
+    }
+
+    internal void ReadModule(string type, ModuleFields fields)
+    {
+        try
+        {
+            // Some versions save the type with nothing in it.
+            var count = fields.IsEmpty ? 0 : fields.TakeNumber();
+            if (count > 0 && type == DictionariesType)
+                _losses.Add($"The spelling dictionaries of FT.DICTADD ({count} in all) are left out, because they are not served");
+            else if (count > 0)
+                ReadIndexes(fields, count);
+        }
+        catch (InvalidDataException)
+        {
+            _losses.Add($"The data of the search module's type {type} are left out, because version {fields.Version} of them cannot be read");
+        }
+    }
+
+    internal void SkipSuggestions(ReadOnlySpan<byte> key)
+    {
+        if (++_suggestionKeys <= NamedKeysMax)
+            _losses.Add($"The key {NewerKey.Quote(key)} is left out, because the suggestions of FT.SUGADD are not served");
+    }
+
+    private void ReadIndexes(ModuleFields fields, ulong count)
+    {
+        AreForeign = true;
+        for (; count > 0; count--)
+        {
+            var index = new RedisIndexReader(fields);
+            try
+            {
+                index.Read();
+            }
+            catch (InvalidDataException)
+            {
+                // Nothing marks where the next one begins.
+                _losses.Add($"The search index {index.QuotedName} and {count - 1} after it are left out, because Redis's encoding {fields.Version} cannot be read. Create them again with FT.CREATE");
+                return;
+            }
+
+            Requests.AddRange(index.Requests);
+            _losses.AddRange(index.Losses);
+        }
+    }
+}
