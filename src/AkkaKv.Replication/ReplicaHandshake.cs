@@ -27,6 +27,9 @@ public sealed class ReplicaHandshake
     /// <summary>The ability by which a replica of ours says that it has the commands and types of Redis's modules ReJSON and bf.</summary>
     internal const string ModuleTypes = "module-types";
 
+    /// <summary>The ability by which a replica of ours says that it keeps the definitions of search indexes.</summary>
+    internal const string SearchIndexes = "search-indexes";
+
     private const string EpochAnswer = "OK quorum-epoch ";
 
     private const string NotAnInteger = "ERR value is not an integer or out of range";
@@ -48,6 +51,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>It has the types of the built-in modules ("capa module-types", AkkaKv's own).</summary>
     public bool UnderstandsModuleTypes { get; private set; }
+
+    /// <summary>It keeps the definitions of search indexes ("capa search-indexes", AkkaKv's own).</summary>
+    public bool UnderstandsSearchIndexes { get; private set; }
 
     /// <summary>It reads the stream for a backup or a copy, and nothing counts it or waits for it ("capa observer", AkkaKv's own).</summary>
     public bool IsObserver { get; private set; }
@@ -129,6 +135,7 @@ public sealed class ReplicaHandshake
             UnderstandsPsync2 |= Ascii.EqualsIgnoreCase(value, "psync2"u8);
             UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
             UnderstandsModuleTypes |= Ascii.EqualsIgnoreCase(value, ModuleTypes);
+            UnderstandsSearchIndexes |= Ascii.EqualsIgnoreCase(value, SearchIndexes);
             IsObserver |= Ascii.EqualsIgnoreCase(value, "observer"u8);
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             GivesRoleOnlyWithEverything |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);

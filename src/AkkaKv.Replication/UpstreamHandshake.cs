@@ -47,7 +47,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
-        string[] values = ["capa", ReplicaHandshake.StreamState, "capa", ReplicaHandshake.ModuleTypes];
+        string[] values = ["capa", ReplicaHandshake.StreamState, "capa", ReplicaHandshake.ModuleTypes, "capa", ReplicaHandshake.SearchIndexes];
         Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
         return output.WrittenMemory;
     }

@@ -134,6 +134,12 @@ public sealed class SlotStream
             return Concern.None;
         }
 
+        // Definitions are sent as a whole. FT.DROPINDEX DD propagates the removal of each key.
+        if (row.Module == BuiltInModule.Search)
+        {
+            return Concern.None;
+        }
+
         _keys.Clear();
         KeyExtraction.TryFind(row, request, _keys);
         IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write);

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
@@ -11,6 +12,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
     private readonly CommandRunner _runner = runner;
     private readonly Rejections _rejections = new(engine);
     private readonly Gates _gates = new(engine);
+    private readonly StreamedSearch _streamedSearch = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
     public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
@@ -30,7 +32,8 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         session.LastCommand = row;
         if (row is null || !row.IsServed)
         {
-            return _rejections.Unknown(session, request);
+            bool isStreamedSearch = session.Kind == SessionKind.Master && StreamedSearch.IsCommand(request[0]);
+            return isStreamedSearch ? _streamedSearch.Dispatch(this, session, request, nowMs) : _rejections.Unknown(session, request);
         }
 
         if (!row.AcceptsCount(request.Count))

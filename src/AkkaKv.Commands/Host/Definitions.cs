@@ -1,8 +1,9 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>What operators and clients have defined beside the keys (users, functions, scripts and settings), in the forms that files, replicas and other shards take.</summary>
+/// <summary>What operators and clients have defined beside the keys (users, functions, scripts, search indexes and settings), in the forms that files, replicas and other shards take.</summary>
 public sealed class Definitions(CommandEngine engine)
 {
     /// <summary>The passwords of the configuration.</summary>
@@ -30,4 +31,13 @@ public sealed class Definitions(CommandEngine engine)
     /// <param name="keepsOthers">Whether those stay that there are.</param>
     /// <param name="replaces">Whether one takes the place of one of its name.</param>
     public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) => engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
+
+    /// <summary>Puts the search indexes of loaded data in the place of those that there are, outside of any command, and logs what could not be taken over.</summary>
+    public void ReplaceIndexes(IndexSet indexes)
+    {
+        foreach (string loss in indexes.Losses.Concat(engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
+        {
+            engine.Server.Log(3, loss);
+        }
+    }
 }

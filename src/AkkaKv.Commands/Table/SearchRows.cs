@@ -184,5 +184,14 @@ internal static class SearchRows
             Complexity = "O(1)",
             IsInternal = true,
         },
+        new("ft._restore", 3, "8.8.0", Write | DenyOom | NoScript, ShardDefinitions.Of(IndexRestore.Run))
+        {
+            Categories = AclCategories.Search | AclCategories.Dangerous,
+            Routing = Route.ChangeIndexes,
+            Summary = "Sets the definitions of all indexes, for a restore, a copy or a slot move.",
+            Syntax = "definitions policy(flush!FLUSH|replace!REPLACE)",
+            Complexity = "O(N) in the background, for N keys",
+            IsInternal = true,
+        },
     ];
 }

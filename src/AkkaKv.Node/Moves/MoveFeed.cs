@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Search;
 using AkkaKv.Network;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Persistence.Files;
@@ -30,6 +31,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private long _streamed;
     private long _streamedBytes;
     private long _dumped;
+    private bool _hasSentIndexes;
 
     /// <summary>Commands up to the last one of the copy. Each of these may bring hundreds of keys or elements.</summary>
     private long _sentWithCopy;
@@ -110,6 +112,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
             return false;
         SendWhatIsCommon(replacesFunctions: false);
+        SendIndexes();
         host.Engine.Propagation.ForgetSelectedDatabase();
         _stream = new SlotStream(host.Engine, move);
         var isMoving = new bool[KeySlot.Count];
@@ -160,6 +163,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         SendWrites(everything: true);
         if (_stream!.TakeFunctionChange())
             SendWhatIsCommon(replacesFunctions: true);
+        SendIndexes();
     }
 
     /// <summary>Takes a piece of what is propagated here.</summary>
@@ -201,6 +205,22 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
             RequestWriter.Write(output, new OwnedArguments(request).View);
             _sentCommands++;
         }
+    }
+
+    /// <summary>
+    /// The target takes the definitions of search indexes if it has no slots, and has dropped its own by then. They are sent in any case, because an earlier release has to refuse keys that it
+    /// would not index.
+    /// </summary>
+    private void SendIndexes()
+    {
+        var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());
+        if (indexes.Count == 0 && !_hasSentIndexes)
+            return;
+        var output = new OutputBuffer();
+        RequestWriter.Write(output, indexes.ToCommand(keepsOthers: false).View);
+        _sentCommands++;
+        _hasSentIndexes = true;
+        link.Send(output);
     }
 
     /// <summary>A key of the moving slots that does not exist: its name has the move's random id.</summary>

@@ -61,7 +61,9 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
     public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
     {
-        if (decision.IsContinue || dialect == Dialect.Current)
+        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that continues may be the master that they came from.
+        var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
+        if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
             return null;
         _incidents.TryGetValue((replica, dialect), out var incident);
         if (FindObstacle(dialect, incident?.Obstacle) is { } obstacle)
@@ -84,6 +86,8 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
     /// <summary>Hashes whose fields expire have an index. Streams have none, so only a snapshot finds them, and the one that it found is looked at.</summary>
     private NewerKey? FindObstacle(Dialect dialect, NewerKey? last)
     {
+        if (NewerKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
+            return definition;
         if (!dialect.Holds(ValueFeature.ValkeyLibrary) && NewerKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
             return library;
         var store = context.Engine.Store;

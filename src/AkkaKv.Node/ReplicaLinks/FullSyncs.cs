@@ -127,6 +127,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
         {
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
+            IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),
             QuorumMembers = replicas.QuorumMembers,
         };
         var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };

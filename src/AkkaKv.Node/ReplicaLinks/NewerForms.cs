@@ -54,7 +54,7 @@ internal sealed class NewerForms(Dialect dialect)
             "DELIFEQ" => _isValkey9,
 
             // The source of a slot move sends a large vector set like this, and the target passes it on.
-            "VLOAD" => dialect == Dialect.Current,
+            "VLOAD" => dialect is Dialect.Current or Dialect.CurrentWithoutSearch,
             _ => true,
         };
         UnknownOption = isKnown ? null : "";

@@ -20,7 +20,7 @@ internal static class ReplicaDialect
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets])];
+    private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets, BuiltInModule.Search])];
 
     private static readonly string[][] Questions =
     [
@@ -31,7 +31,8 @@ internal static class ReplicaDialect
     public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
     {
         { IsObserver: true } => Dialect.Current,
-        { UnderstandsModuleTypes: true } => Dialect.Current,
+        { UnderstandsSearchIndexes: true } => Dialect.Current,
+        { UnderstandsModuleTypes: true } => Dialect.CurrentWithoutSearch,
         { UnderstandsStreamState: true } => Dialect.CurrentWithoutModules,
         { HashSeedMark.Length: > 0 } => Dialect.Redis74,
         { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,

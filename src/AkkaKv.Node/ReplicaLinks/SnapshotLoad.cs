@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;
@@ -40,6 +41,12 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The texts of the master's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
+    /// <summary>The master's search indexes, once the snapshot is complete.</summary>
+    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+
+    /// <inheritdoc cref="StoreLoader.SkippedModules"/>
+    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
+
     /// <inheritdoc cref="StoreLoader.IsFromRedis8"/>
     public bool IsFromRedis8 => _loader.IsFromRedis8;
 
@@ -70,10 +77,12 @@ internal sealed class SnapshotLoad : IDisposable
         try
         {
             _reader.Complete();
+            Indexes = IndexSet.Of(_loader.Indexes);
             return null;
         }
-        catch (RdbFormatException error)
+        catch (Exception error) when (error is RdbFormatException or NotSupportedException)
         {
+            HasUnsupportedType = error is NotSupportedException;
             return error.Message;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Table;
 using AkkaKv.Persistence.Rdb;
 
@@ -152,6 +153,8 @@ internal sealed class StreamScreen(Dialect dialect)
 
     private ValueFeature FeatureOfCommand()
     {
+        if (StreamedSearch.IsCommand(Name))
+            return ValueFeature.SearchIndex;
         if (CommandTable.Default.Find(Name)?.Module is { } module)
             return module == BuiltInModule.VectorSets ? ValueFeature.VectorSet : ValueFeature.ModuleType;
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Replication;
 
@@ -21,6 +22,9 @@ internal interface IDataLoad : IDisposable
 
     /// <summary>The texts of the libraries of functions.</summary>
     IReadOnlyList<byte[]> FunctionLibraries { get; }
+
+    /// <summary>The search indexes.</summary>
+    IndexSet Indexes { get; }
 
     /// <summary>Modules whose data were passed over.</summary>
     IReadOnlyList<string> SkippedModules { get; }

@@ -314,6 +314,7 @@ internal sealed class NodePersistence
             isInCommand ? null : _context.Host.GetHistory())
         {
             FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
+            IndexDefinitions = Engine.Indexes.GetDefinitionRequests(),
         };
         return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
     }

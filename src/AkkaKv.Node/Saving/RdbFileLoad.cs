@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
@@ -51,6 +52,9 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <summary>The texts of the libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
+    /// <inheritdoc/>
+    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+
     /// <summary>Modules whose data were passed over.</summary>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
@@ -89,6 +93,7 @@ internal sealed class RdbFileLoad : IDataLoad
             }
 
             _reader.Complete();
+            Indexes = IndexSet.Of(_loader.Indexes);
             return null;
         }
         catch (RdbFormatException e)
@@ -96,7 +101,7 @@ internal sealed class RdbFileLoad : IDataLoad
             IsDamaged = true;
             return $"{_path}: {e.Message}";
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
             return $"{_path}: {e.Message}";
         }

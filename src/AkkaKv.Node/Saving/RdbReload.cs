@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Node.Saving;
@@ -18,6 +19,7 @@ internal static class RdbReload
             return $"ERR Error trying to load the RDB dump: {wrong}";
         engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
+        engine.Definitions.ReplaceIndexes(options.Flushes ? load.Indexes : load.Indexes.Union(IndexSet.Of(engine.Indexes.GetDefinitionRequests())));
         return null;
     }
 

@@ -99,6 +99,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
 
         context.Engine.KeyChanges.DataReplaced(context.UnixMs);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         return null;
     }
 
@@ -156,6 +157,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
 
         persistence.Loaded = (load.KeyCount, load.ExpiredCount);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules)
             _log.Warning("The file holds data of the module {0}, which are passed over", module);
         if (load is AofLoad file)

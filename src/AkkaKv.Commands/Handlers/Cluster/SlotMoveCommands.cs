@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Host;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -127,6 +128,11 @@ internal static class SlotMoveCommands
         {
             context.Reply.Error(error);
             return;
+        }
+
+        if (isStart)
+        {
+            IndexRestore.DropStale(context);
         }
 
         context.Reply.Ok();

@@ -21,7 +21,7 @@ internal static class SearchCommand
         }
         catch (SearchException e)
         {
-            context.Reply.Error(e.Message);
+            Refuse(context, e.Message);
         }
     };
 
@@ -41,5 +41,23 @@ internal static class SearchCommand
     {
         context.SignalChanged();
         context.Reply.Ok();
+    }
+
+    /// <summary>After an error a replica counts as different from its master, until the next snapshot. A snapshot of Redis would bring the same definition, so the log is all that is due there.</summary>
+    private static void Refuse(CommandContext context, string error)
+    {
+        if (context.IsFromMaster)
+        {
+            context.Engine.Server.Log(3, StreamedSearch.DescribeLoss(context.Args, error));
+        }
+
+        if (context.IsFromMaster && (context.Row.IsInternal || context.Session.IsFromRedis8))
+        {
+            context.Reply.Ok();
+        }
+        else
+        {
+            context.Reply.Error(error);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
@@ -60,6 +61,9 @@ internal sealed class AofLoad(
     public IReadOnlyList<byte[]> FunctionLibraries => _functions;
 
     /// <inheritdoc/>
+    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
     /// <inheritdoc/>
@@ -91,7 +95,7 @@ internal sealed class AofLoad(
 
             if (directory.Manifest.IsEmpty)
                 return LoadWithoutFiles(cancellation);
-            using (var replay = new AofReplay(machine.Clock, store, replaySettings) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
+            using (var replay = new AofReplay(machine.Clock, store, replaySettings, log) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
             {
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
@@ -110,7 +114,7 @@ internal sealed class AofLoad(
 
                 if (replay.Place is { } place && ReplicationId.TryParse(Encoding.ASCII.GetBytes(place.History), out var id))
                     History = (id, place.Offset, place.Database);
-                _functions = replay.FunctionLibraries;
+                (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
                 if (replay.FailedCount > 0)
                     log.Warning("{0} commands of the append-only file were answered by errors and have changed nothing", replay.FailedCount);
             }
@@ -119,7 +123,7 @@ internal sealed class AofLoad(
             Increment = IsLive ? null : directory.Continue();
             return null;
         }
-        catch (Exception e) when (e is AofFormatException or RdbFormatException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is AofFormatException or RdbFormatException or IOException or UnauthorizedAccessException or NotSupportedException)
         {
             _isDamaged = e is AofFormatException or RdbFormatException;
             return $"{path}: {e.Message}";
@@ -150,13 +154,18 @@ internal sealed class AofLoad(
             log.Info("There is no append-only file yet: it begins with the data of the RDB file");
             if (rdb.Load(cancellation) is { } error)
                 return error;
-            _functions = rdb.FunctionLibraries;
+            (_functions, Indexes) = (rdb.FunctionLibraries, rdb.Indexes);
         }
 
         var snapshot = store.TryBeginSnapshot() ?? throw new InvalidOperationException("A store that nobody uses has room for a snapshot.");
         using (snapshot)
         {
-            var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, _startedAtMs / 1000, store.UsedMemory, null) { FunctionLibraries = _functions, IsAofBase = true };
+            var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, _startedAtMs / 1000, store.UsedMemory, null)
+            {
+                FunctionLibraries = _functions,
+                IndexDefinitions = Indexes.Requests,
+                IsAofBase = true,
+            };
             var file = directory.NextBase(RewriteKind.BaseOnly);
             try
             {
@@ -220,6 +229,7 @@ internal sealed class AofLoad(
         reader.Complete();
         if (replay.LoadFunctions(_loader.FunctionLibraries) is { } error)
             throw new AofFormatException($"a library of functions: {error}");
+        replay.LoadIndexes(IndexSet.Of(_loader.Indexes));
         return reader.Position;
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
@@ -29,12 +30,14 @@ internal sealed class AofReplay : IDisposable
     /// <param name="clock">The time at which commands are executed.</param>
     /// <param name="store">Where to.</param>
     /// <param name="settings">Settings of its own.</param>
-    public AofReplay(IClock clock, Store store, ServerSettings settings)
+    /// <param name="log">Hears of what is left out.</param>
+    public AofReplay(IClock clock, Store store, ServerSettings settings, ILog? log = null)
     {
         // The limits were kept when the commands were executed first.
         settings.MaxMemory = 0;
-        (_clock, _host) = (clock, new ReplayHost(clock));
+        (_clock, _host) = (clock, new ReplayHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
+        _engine.Indexes.KeepsOnlyDefinitions = true;
     }
 
     /// <summary>Whether a wrong checksum is an error.</summary>
@@ -48,6 +51,12 @@ internal sealed class AofReplay : IDisposable
 
     /// <summary>The texts of all libraries of functions that were loaded.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _engine.Definitions.GetFunctionLibraries();
+
+    /// <summary>The search indexes that were loaded.</summary>
+    public IndexSet Indexes => IndexSet.Of(_engine.Indexes.GetDefinitionRequests());
+
+    /// <summary>Loads the search indexes that stood in an RDB.</summary>
+    public void LoadIndexes(IndexSet indexes) => _engine.Definitions.ReplaceIndexes(indexes);
 
     /// <summary>Loads libraries that stood in an RDB; returns what is wrong, or null.</summary>
     public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
@@ -184,7 +193,7 @@ internal sealed class AofReplay : IDisposable
             var request = _batch[index];
             if (session.Transaction is null)
                 wholeUntil = offset;
-            if (_engine.Table.FindForCall(request) is null)
+            if (_engine.Table.FindForCall(request) is null && !StreamedSearch.IsCommand(request[0]))
                 throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
             var errors = session.Reply.ErrorCount;
             if (_engine.Execute(session, request, now) != ExecutionResult.Continue)

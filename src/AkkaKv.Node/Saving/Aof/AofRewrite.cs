@@ -66,6 +66,7 @@ internal sealed class AofRewrite(
         var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, context.UnixMs / 1000, context.Engine.Store.UsedMemory, null)
         {
             FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
+            IndexDefinitions = context.Engine.Indexes.GetDefinitionRequests(),
             IsAofBase = true,
         };
         var settings = context.Engine.Settings;

@@ -10,9 +10,10 @@ namespace AkkaKv.Node.Saving.Aof;
 /// What an engine needs around it that replays a file: it is a replica, so that nothing expires or is evicted before the file says so, and has no clients, no replicas and no process to
 /// control.
 /// </summary>
-internal sealed class ReplayHost(IClock clock) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
+internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not while a file is loaded";
+    private const int WarningLevel = 3;
 
     /// <inheritdoc/>
     public long TimestampNanoseconds => clock.Nanoseconds;
@@ -74,6 +75,14 @@ internal sealed class ReplayHost(IClock clock) : IServerControl, IReplicationCon
     /// <inheritdoc/>
     /// <remarks>Replies are discarded, so no password leaves this host.</remarks>
     public void FillRandom(Span<byte> bytes) => bytes.Clear();
+
+    /// <inheritdoc/>
+    /// <remarks>Notices, such as that of a flush, were logged when the command was executed first.</remarks>
+    public void Log(int level, string message)
+    {
+        if (level >= WarningLevel)
+            log?.Warning("{0}", message);
+    }
 
     /// <inheritdoc/>
     public void Sleep(TimeSpan time)

@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using System.Text;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>An immutable set of index definitions and aliases, outside of any server: what a file holds, or a replication stream has made of it.</summary>
+public sealed class IndexSet
+{
+    private const int LossesMax = 100;
+
+    private readonly ImmutableSortedDictionary<string, IndexDefinition> _indexes;
+    private readonly ImmutableSortedDictionary<string, string> _aliases;
+
+    private IndexSet(ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
+        (_indexes, _aliases, Losses) = (indexes, aliases, losses);
+
+    /// <summary>No index.</summary>
+    public static IndexSet Empty { get; } =
+        new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal), ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
+
+    /// <summary>The number of indexes.</summary>
+    public int Count => _indexes.Count;
+
+    /// <summary>A sentence for each thing of another server that could not be taken over, up to a hundred.</summary>
+    public ImmutableList<string> Losses { get; }
+
+    /// <summary>As <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal requests.</summary>
+    public IReadOnlyList<byte[][]> Requests => field ??= ChangesFrom(Empty);
+
+    internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
+
+    /// <summary>What an RDB holds. A definition of Redis that is not served becomes one of the <see cref="Losses"/>.</summary>
+    /// <exception cref="NotSupportedException">A definition of ours is not served, so a later release has written it. Leaving it out would lose an acknowledged write.</exception>
+    public static IndexSet Of(SavedIndexes saved)
+    {
+        IndexSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
+        try
+        {
+            return saved.Requests.Select(request => new OwnedArguments(request)).Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
+        }
+        catch (SearchException e)
+        {
+            throw new NotSupportedException($"a search index cannot be loaded by this version: {e.Message}");
+        }
+    }
+
+    /// <summary>The set that <see cref="Requests"/> make.</summary>
+    /// <exception cref="SearchException">One of them is refused.</exception>
+    public static IndexSet Of(IEnumerable<byte[][]> requests) => requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
+
+    /// <summary>The set after a search command that a master has executed. One that is not served becomes one of the <see cref="Losses"/>.</summary>
+    public IndexSet After(in Arguments command)
+    {
+        try
+        {
+            return Apply(command);
+        }
+        catch (SearchException e)
+        {
+            return WithLoss(StreamedSearch.DescribeLoss(command, e.Message));
+        }
+    }
+
+    /// <summary>Where a name is in both, this set's index or alias is kept.</summary>
+    public IndexSet Union(IndexSet other)
+    {
+        ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
+        IEnumerable<KeyValuePair<string, string>> aliases = other._aliases.Where(alias => !Has(alias.Key) && indexes.ContainsKey(alias.Value));
+        return other.Losses.Aggregate(new IndexSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
+    }
+
+    /// <summary>The requests that make this set out of another. They leave alone what is the same in both.</summary>
+    public List<byte[][]> ChangesFrom(IndexSet before)
+    {
+        HashSet<string> kept =
+            [.. _indexes.Where(index => before._indexes.TryGetValue(index.Key, out IndexDefinition? old) && (ReferenceEquals(old, index.Value) || IndexCatalog.AreEqual(old, index.Value))).Select(index => index.Key)];
+        return
+        [
+            .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
+            .. before._indexes.Keys.Except(kept).Select(name => Request("FT.DROPINDEX", name)),
+            .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => DefinitionWriter.ToArguments(index.Value)),
+            .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias)).Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
+        ];
+    }
+
+    /// <summary>One repeatable command that gives a server these indexes, and rebuilds none that it has already.</summary>
+    public OwnedArguments ToCommand(bool keepsOthers) => new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+
+    private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
+
+    private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
+
+    private IndexSet Apply(in Arguments command)
+    {
+        string name = command.Count > 1 ? Encoding.Latin1.GetString(command[1]) : "";
+        string index = _aliases.GetValueOrDefault(name, name);
+        return Encoding.Latin1.GetString(command[0]).TrimStart('_').ToUpperInvariant() switch
+        {
+            "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(DefinitionParser.Parse(command)),
+            "FT.ALTER" or "FT._ALTERIFNX" => With(DefinitionParser.Alter(Find(index), command)),
+            "FT.DROPINDEX" or "FT._DROPINDEXIFX" or "FT.DROP" or "FT._DROPIFX" =>
+                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), Losses),
+            "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),
+            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), Losses),
+            _ => throw new SearchException(StreamedSearch.NotServed),
+        };
+    }
+
+    private IndexDefinition Find(string name) => _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {NewerKey.Quote(Encoding.Latin1.GetBytes(name))}");
+
+    /// <summary>A server that gets the definition later than the keys has to index them all.</summary>
+    private IndexSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
+
+    private IndexSet WithAlias(string alias, string index) =>
+        _indexes.ContainsKey(alias) ? throw new SearchException("Alias conflicts with an existing index name") : new(_indexes, _aliases.SetItem(alias, Find(index).Name), Losses);
+
+    private IndexSet WithLoss(string loss) => Losses.Count >= LossesMax || Losses.Contains(loss) ? this : new(_indexes, _aliases, Losses.Add(loss));
+}
