@@ -106,7 +106,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
         await pause.BeginAsync(stop);
         var (expected, found) = await new Cutover(loop, work, standby, pause, progress).CompareAsync(source, target, abort);
         var different = found.SlotsDifferentFrom(expected);
-        if (!different.IsEmpty || !found.HasLibrariesOf(expected))
+        if (!different.IsEmpty || !found.HasDefinitionsOf(expected))
         {
             PlanRepair(different);
             return null;
@@ -133,16 +133,16 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
 
     private void PlanRepair(SlotSet slots)
     {
-        var what = slots.IsEmpty ? "their functions" : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
+        var what = slots.IsEmpty ? "their functions or search indexes" : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
         if (_hasRepaired)
         {
-            var advice = slots.IsEmpty ? "Give all of the source's masters the same functions" : "Make sure that no client writes to the target";
+            var advice = slots.IsEmpty ? "Give all of the source's masters the same functions and search indexes" : "Make sure that no client writes to the target";
             throw new BackupException(Failure.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
         }
 
         loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);
 
-        // The rebuild of any slot sends the functions too.
+        // The rebuild of any slot sends the definitions too.
         _repair = (slots.IsEmpty ? new SlotSet([new SlotRange(0, 0)]) : slots, standby.Applied!);
         work.RequestRebase();
     }

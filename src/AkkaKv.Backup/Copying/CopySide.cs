@@ -53,7 +53,7 @@ internal sealed class CopySide(ToolLoop loop, ServerAccess access, JobProgress p
         {
             using var sink = new DigestSink(digests, master.Slots, expiredAtMs);
             await ReadSnapshotAsync(master.Address, new RdbReader(sink, DigestSink.Limits), stop);
-            digests.AddLibraries(sink.Libraries);
+            digests.AddDefinitions(sink.DigestDefinitions());
         }));
         return masters.SequenceEqual(await FindMastersAsync(stop)) ? digests : throw new BackupException(Failure.Unreachable, $"The masters or slots of {access.Address} have changed");
     }

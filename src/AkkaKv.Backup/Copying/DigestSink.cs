@@ -1,10 +1,12 @@
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Handlers.HyperLogLogs;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Persistence.Rdb.Packed;
 using AkkaKv.Slots;
 
@@ -38,6 +40,11 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public static RdbLimits Limits { get; } = new(Array.MaxLength);
 
     public HashSet<ulong> Libraries { get; } = [];
+
+    public SavedIndexes Indexes { get; } = new();
+
+    /// <summary>The digests of the libraries, and of the search indexes and aliases that can be copied.</summary>
+    public HashSet<ulong> DigestDefinitions() => [.. Libraries, .. IndexSet.Of(Indexes).Requests.Select(request => HashChain.Of(IndexPayload.Create([request])).Value)];
 
     public void OnSelectDatabase(int index) => _database = index;
 

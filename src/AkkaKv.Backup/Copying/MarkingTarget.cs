@@ -1,4 +1,5 @@
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
@@ -18,6 +19,8 @@ internal sealed class MarkingTarget(ClusterTarget target, JobProgress progress) 
     public ValueTask MakeRoomAsync(CancellationToken stop) => target.MakeRoomAsync(stop);
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
 

@@ -3,20 +3,20 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The digest and the number of keys of each slot of a cluster, and the digests of each master's function libraries.</summary>
+/// <summary>The digest and the number of keys of each slot of a cluster, and the digests of each master's function libraries and search indexes.</summary>
 /// <remarks>Several threads may add keys at once, each to slots of its own.</remarks>
 internal sealed class SlotDigests
 {
     private readonly ulong[] _sums = new ulong[KeySlot.Count];
     private readonly long[] _keys = new long[KeySlot.Count];
-    private readonly List<IReadOnlySet<ulong>> _libraries = [];
+    private readonly List<IReadOnlySet<ulong>> _definitions = [];
 
     public long Keys => _keys.Sum();
 
     /// <summary>One digest of everything, which does not depend on the shards.</summary>
-    public string Text => _sums.Concat(AllLibraries).Aggregate(0UL, (sum, digest) => sum + digest).ToString("x16", CultureInfo.InvariantCulture);
+    public string Text => _sums.Concat(AllDefinitions).Aggregate(0UL, (sum, digest) => sum + digest).ToString("x16", CultureInfo.InvariantCulture);
 
-    private IEnumerable<ulong> AllLibraries => _libraries.SelectMany(libraries => libraries).Distinct();
+    private IEnumerable<ulong> AllDefinitions => _definitions.SelectMany(digests => digests).Distinct();
 
     public void AddKey(int slot, ulong digest)
     {
@@ -24,13 +24,13 @@ internal sealed class SlotDigests
         _keys[slot]++;
     }
 
-    public void AddLibraries(IReadOnlySet<ulong> ofOneMaster) => _libraries.Add(ofOneMaster);
+    public void AddDefinitions(IReadOnlySet<ulong> ofOneMaster) => _definitions.Add(ofOneMaster);
 
     public long KeysIn(SlotSet slots) => _keys.Where((_, slot) => slots.Has(slot)).Sum();
 
     public SlotSet SlotsDifferentFrom(SlotDigests other) =>
         new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot]).Select(slot => new SlotRange(slot, slot)));
 
-    /// <summary>Whether every master here has the libraries of all the source's masters, and no others.</summary>
-    public bool HasLibrariesOf(SlotDigests source) => _libraries.All(libraries => libraries.SetEquals(source.AllLibraries));
+    /// <summary>Whether every master here has the definitions of all the source's masters, and no others.</summary>
+    public bool HasDefinitionsOf(SlotDigests source) => _definitions.All(digests => digests.SetEquals(source.AllDefinitions));
 }

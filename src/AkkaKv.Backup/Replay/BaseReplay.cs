@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
@@ -29,9 +30,9 @@ internal sealed class BaseReplay : RdbKeyReader
     /// <summary>Returns the state in which a log begins behind this RDB.</summary>
     public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
     {
-        var libraries = LibrarySet.Empty;
+        var (libraries, indexes) = (LibrarySet.Empty, IndexSet.Empty);
         await SlicedInput.ReadAsync(name, pieces, TakeAsync, End, stop);
-        return new StreamState(StreamDatabase, libraries);
+        return new StreamState(StreamDatabase, libraries, indexes);
 
         async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
         {
@@ -51,7 +52,7 @@ internal sealed class BaseReplay : RdbKeyReader
         void End()
         {
             Complete();
-            libraries = libraries.With(Libraries);
+            (libraries, indexes) = (libraries.With(Libraries), IndexSet.Of(Indexes));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
@@ -70,6 +71,8 @@ internal sealed class CheckingTarget(ToolLoop loop, int databases) : ITarget, ID
     }
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => Task.CompletedTask;
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => Task.CompletedTask;
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => Task.FromResult(SlotSet.None);
 

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
@@ -17,6 +18,9 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
 
     /// <summary>Whether the selected keys must be rebuilt from the base. Nothing more is written then.</summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
+
+    /// <summary>Whether the log has had a flush, which may have taken the target's search indexes with it.</summary>
+    public bool HasFlushed { get; private set; }
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)
     {
@@ -43,6 +47,12 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
                 continue;
             }
 
+            if (StreamedSearch.IsCommand(command[0]))
+            {
+                State = State with { Indexes = State.Indexes.After(command) };
+                continue;
+            }
+
             var row = StreamCommand.RowOf(command);
             if (StreamCommand.WritesKeys(row))
             {
@@ -52,6 +62,9 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
             }
             else if (row.Name is "flushall" or "flushdb")
             {
+                HasFlushed = true;
+                if (row.Name == "flushall" || State.Database == 0)
+                    State = State with { Indexes = IndexSet.Empty };
                 await ClearAsync(writer.Selection.Slots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
             }
             else

@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
@@ -24,6 +25,8 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 
     /// <summary>The source texts of the function libraries.</summary>
     public List<byte[]> Libraries { get; } = [];
+
+    public SavedIndexes Indexes { get; } = new();
 
     /// <summary>The database of the current key.</summary>
     protected int DatabaseIndex { get; private set; }

@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -11,20 +12,24 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
 
     /// <summary>The selections of a check, with the inputs that it has found.</summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
+    private readonly HashSet<string> _reportedLosses = [];
     private LibrarySet? _sentLibraries;
+    private IndexSet? _sentIndexes;
 
-    /// <summary>Only keys that match this glob are written, and no functions. The target must limit its clearing in the same way.</summary>
+    /// <summary>Only keys that match this glob are written, and no functions or search indexes. The target must limit its clearing in the same way.</summary>
     public byte[]? Match { get; init; }
 
     /// <summary>Whether libraries stay that the target has and the point has not.</summary>
     public bool KeepsOtherFunctions { get; init; }
 
-    /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions.</summary>
-    public async Task<LibrarySet> CheckAsync(RestorePoint point, CheckingTarget check, CancellationToken stop)
+    /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
+    public async Task<(LibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, CheckingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
             await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
-        return await FindLibrariesAsync(point, stop);
+        var indexes = await FindIndexesAsync(point, stop);
+        _reportedLosses.UnionWith(indexes.Losses);
+        return (await FindLibrariesAsync(point, stop), indexes);
     }
 
     /// <summary>The target holds <paramref name="from"/>, or no keys if that is null. Afterwards it holds <paramref name="to"/>, committed.</summary>
@@ -43,21 +48,22 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
     }
 
-    /// <summary>Writes a point's keys into some empty slots, and commits them with the point's functions.</summary>
+    /// <summary>Writes a point's keys into some empty slots, and commits them with the point's functions and search indexes.</summary>
     public async Task FillAsync(RestorePoint point, SlotSet slots, CancellationToken stop)
     {
-        // A shard that has lost keys may have lost functions, too.
+        // A shard that has lost keys may have lost definitions, too.
         if (!slots.IsEmpty)
-            _sentLibraries = null;
+            (_sentLibraries, _sentIndexes) = (null, null);
         while (true)
         {
             foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
                 await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new KeySelection(part.Slots, Match), stop);
             await SendLibrariesAsync(point, stop);
+            await SendIndexesAsync(point, stop);
             var lost = await target.CommitAsync(stop);
             if (lost.IsEmpty)
                 break;
-            (slots, _sentLibraries) = (lost, null);
+            (slots, _sentLibraries, _sentIndexes) = (lost, null, null);
             loop.Log.Warning("The target may have lost writes. {0} slots are written again", slots.Count);
             await target.ClearAsync(slots, null, stop);
         }
@@ -78,6 +84,8 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
         foreach (var (chainId, start, end) in path.Steps)
             await log.RunAsync(NameOfLog(chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
+        if (log.HasFlushed)
+            _sentIndexes = null;
         return Conclude(to, log) ? slots : SlotSet.None;
     }
 
@@ -117,7 +125,7 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
 
     private async ValueTask<StreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
     {
-        // After a restart only the chain itself tells the selected database and the functions.
+        // After a restart only the chain itself tells the selected database and the definitions.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
             await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
         return _states[(position.ChainId, position.Offset)];
@@ -139,6 +147,27 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         if (!libraries.IsSameAs(_sentLibraries))
             await target.BroadcastAsync(libraries.ToCommand(KeepsOtherFunctions), stop);
         _sentLibraries = libraries;
+    }
+
+    /// <summary>A shard without slots hears of no change, so it may still have an index that was dropped.</summary>
+    private async Task<IndexSet> FindIndexesAsync(RestorePoint point, CancellationToken stop)
+    {
+        var indexes = IndexSet.Empty;
+        foreach (var shard in point.Shards.Where(shard => !shard.Slots.IsEmpty))
+            indexes = indexes.Union((await FindStateAsync(shard, stop)).Indexes);
+        return indexes;
+    }
+
+    private async Task SendIndexesAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (Match is not null)
+            return;
+        var indexes = await FindIndexesAsync(point, stop);
+        foreach (var loss in indexes.Losses.Where(_reportedLosses.Add))
+            loop.Log.Warning("{0}", loss);
+        if (_sentIndexes is null || indexes.ChangesFrom(_sentIndexes).Count > 0)
+            await target.SetIndexesAsync(indexes, stop);
+        _sentIndexes = indexes;
     }
 
     private string NameOfLog(string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";

@@ -29,7 +29,7 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
             warnings.Add("The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
         progress.Begin("verifying", bytes);
         using var check = new CheckingTarget(loop, databases);
-        var libraries = await replayer.CheckAsync(point, check, stop);
+        var (libraries, indexes) = await replayer.CheckAsync(point, check, stop);
         IsHalfRestored = check.RestoreMarks.Count > 0;
         if (IsHalfRestored && !acceptsHalfRestored)
             throw new BackupException(Failure.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
@@ -44,7 +44,8 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
             BaseKeys = check.Counts.Keys,
             LogWrites = check.Counts.Writes,
             Libraries = libraries.Count,
-            Warnings = warnings,
+            Indexes = indexes.Count,
+            Warnings = [.. warnings, .. indexes.Losses],
         };
     }
 

@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
 
@@ -19,6 +20,7 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
     private readonly List<(int File, SlotSet Slots)> _passes = [];
     private readonly long _nowMs = loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
     private LibrarySet _libraries = LibrarySet.Empty;
+    private IndexSet _indexes = IndexSet.Empty;
 
     public IReadOnlyList<string> Users => [];
 
@@ -34,14 +36,23 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
 
         progress.Begin("verifying", bytes);
         var counts = paths.Select(_ => new long[KeySlot.Count]).ToArray();
+        var ofEmptyFiles = IndexSet.Empty;
         for (var file = 0; file < paths.Count; file++)
         {
             using var check = new CheckingTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
             using var replay = CreateReplay(check, SlotSet.All);
-            _libraries = (await replay.RunAsync(paths[file], ReadAsync(file), progress, stop)).Libraries.Union(_libraries);
+            var state = await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
+            _libraries = state.Libraries.Union(_libraries);
+            if (check.Counts.Keys > 0)
+                _indexes = state.Indexes.Union(_indexes);
+            else
+                ofEmptyFiles = state.Indexes.Union(ofEmptyFiles);
             (keys, expired) = (keys + check.Counts.Keys, expired + replay.ExpiredKeys);
         }
 
+        // A file without keys may be that of a shard without slots, which still has indexes that were dropped.
+        if (keys == 0)
+            _indexes = ofEmptyFiles;
         var shared = PlanPasses(counts);
         var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, or else the later file. "
             + "If slots were moving when the files were saved, deleted keys may be back.";
@@ -53,7 +64,8 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
             BaseKeys = keys,
             ExpiredKeys = expired,
             Libraries = _libraries.Count,
-            Warnings = shared.IsEmpty ? [] : [warning],
+            Indexes = _indexes.Count,
+            Warnings = shared.IsEmpty ? _indexes.Losses : [warning, .. _indexes.Losses],
         };
     }
 
@@ -67,8 +79,10 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
             await replay.RunAsync(paths[pass.File], ReadAsync(pass.File), progress, stop);
         }
 
-        if (options.Match is null)
-            await target.BroadcastAsync(_libraries.ToCommand(keepsOthers: !options.Replaces), stop);
+        if (options.Match is not null)
+            return;
+        await target.BroadcastAsync(_libraries.ToCommand(keepsOthers: !options.Replaces), stop);
+        await target.SetIndexesAsync(_indexes, stop);
     }
 
     public void Dispose() => _files.ForEach(file => file.Dispose());

@@ -9,6 +9,6 @@ internal interface IRestoreSource
     /// <summary>Reads and checks everything for a target with this many databases. Returns the source's part of the report.</summary>
     Task<RestoreReport> CheckAsync(int databases, CancellationToken stop);
 
-    /// <summary>Writes the functions, and the keys of some slots, which are empty at the target.</summary>
+    /// <summary>Writes the functions, the search indexes, and the keys of some slots, which are empty at the target.</summary>
     Task WriteAsync(SlotSet slots, CancellationToken stop);
 }

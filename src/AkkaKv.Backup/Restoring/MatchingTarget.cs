@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;
@@ -22,6 +23,8 @@ internal sealed class MatchingTarget(ClusterTarget target, byte[] glob) : ITarge
     }
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
 }

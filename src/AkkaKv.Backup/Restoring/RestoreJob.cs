@@ -51,7 +51,8 @@ internal static class RestoreJob
     }
 
     private static Task<ClusterTarget> OpenAsync(ToolLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
-        ClusterTarget.OpenAsync(loop, access, new TargetOptions { Job = JobName, Description = ScopeOf(options) + options.Description, PatienceMs = options.PatienceMs }, stop);
+        ClusterTarget.OpenAsync(
+            loop, access, new TargetOptions { Job = JobName, Description = ScopeOf(options) + options.Description, KeepsOtherIndexes = !options.Replaces, PatienceMs = options.PatienceMs }, stop);
 
     private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new MatchingTarget(cluster, glob) : cluster;
 
@@ -81,6 +82,7 @@ internal static class RestoreJob
             TargetShards = state.Shards,
             KeysBefore = state.Keys,
             Libraries = options.Match is null ? report.Libraries : 0,
+            Indexes = options.Match is null ? report.Indexes : 0,
             Users = users.Restored,
             SkippedUsers = users.Skipped,
             Warnings = warnings,

@@ -6,12 +6,12 @@ internal sealed record RestoreOptions
     /// <summary>The Unix time to restore; null: the newest point.</summary>
     public long? AtMs { get; init; }
 
-    /// <summary>Whether the target's keys and functions are removed, and its users overwritten.</summary>
+    /// <summary>Whether the target's keys, functions and search indexes are removed, and its users overwritten.</summary>
     public bool Replaces { get; init; }
 
     public bool IsDryRun { get; init; }
 
-    /// <summary>Only keys that match this glob are removed and written. Functions and users stay as they are.</summary>
+    /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>
     public byte[]? Match { get; init; }
 
     /// <summary>Names the source in the mark that the target bears until the restore is complete.</summary>

@@ -39,6 +39,9 @@ internal sealed record RestoreReport
 
     public int Libraries { get; init; }
 
+    /// <summary>The search indexes.</summary>
+    public int Indexes { get; init; }
+
     /// <summary>The users that were created or overwritten.</summary>
     public IReadOnlyList<string> Users { get; init; } = [];
 

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
@@ -87,8 +88,8 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     {
         await DrainAsync(stop);
 
-        // Later words may be secrets.
-        var name = string.Join(' ', Enumerable.Range(0, Math.Min(2, command.View.Count)).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
+        // Later words may be secrets or payloads.
+        var name = string.Join(' ', Enumerable.Range(0, StreamedSearch.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count)).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
         await _claim.RetryAsync(
             async () =>
             {
@@ -112,6 +113,13 @@ internal sealed class ClusterTarget : ITarget, IDisposable
             RequestWriter.Write(transaction.Next(0), command.View);
             return transaction;
         }
+    }
+
+    /// <summary>Sends nothing if there is nothing to change, so that data without indexes also fit a release without search.</summary>
+    public async Task SetIndexesAsync(IndexSet indexes, CancellationToken stop)
+    {
+        if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
+            await BroadcastAsync(indexes.ToCommand(_options.KeepsOtherIndexes), stop);
     }
 
     public async Task<SlotSet> CommitAsync(CancellationToken stop)
@@ -187,7 +195,25 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     private async Task RemoveAsync(SlotSet slots, int? database, byte[]? glob, CancellationToken stop)
     {
         await DrainAsync(stop);
-        await new KeyRemoval(_masters, _claim, _sender).RunAsync(slots, database, glob, stop);
+
+        // A flush is safe only for all slots: a shard may have received others by the time it runs. It also drops the search indexes.
+        var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
+        await new KeyRemoval(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
+    }
+
+    /// <summary>A release without search answers with an error.</summary>
+    private async Task<bool> HasIndexesAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        var hasAny = false;
+        await _claim.RetryAsync(() => _masters.EachAsync(AskAsync), stop);
+        return hasAny;
+
+        async Task AskAsync(TargetShard shard)
+        {
+            if (await shard.Connection.CallAsync(["FT._LIST"], stop) is { IsError: false, Items.Count: > 0 })
+                hasAny = true;
+        }
     }
 
     private async Task<TargetState> ReadStateAsync(CancellationToken stop)

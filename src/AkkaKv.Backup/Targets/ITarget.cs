@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
@@ -23,6 +24,9 @@ internal interface ITarget
 
     /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
     Task BroadcastAsync(OwnedArguments command, CancellationToken stop);
+
+    /// <summary>Gives every shard these search indexes.</summary>
+    Task SetIndexesAsync(IndexSet indexes, CancellationToken stop);
 
     /// <summary>
     /// Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum. The caller clears and writes them anew.

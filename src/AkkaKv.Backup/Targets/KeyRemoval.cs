@@ -8,10 +8,9 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>Removes a target's keys, but never its marks.</summary>
 internal sealed class KeyRemoval(TargetMasters masters, TargetClaim claim, BatchSender sender)
 {
-    public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, CancellationToken stop)
+    public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
     {
-        // A flush is safe only for all slots: a shard may have received others by the time it runs.
-        if (slots.IsAll && glob is null)
+        if (mayFlush)
             await FlushAsync(database, stop);
 
         // After a flush this finds only keys that a slot move has carried past it.

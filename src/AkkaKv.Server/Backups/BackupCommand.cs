@@ -40,7 +40,7 @@ internal sealed class BackupCommand
     private void AddCreate()
     {
         var retention = new Option<string?>("--retention") { Description = "Afterwards delete the single backups that are older than this.", HelpName = "duration" };
-        var command = new Command("create", "Back up all shards as of one moment, with functions and users.") { _archive, retention, _maxPause };
+        var command = new Command("create", "Back up all shards as of one moment, with functions, search indexes and users.") { _archive, retention, _maxPause };
         var from = new ServerOptions(command, "--from");
         Add(command, "Interrupted. No backup was added.", async run =>
         {

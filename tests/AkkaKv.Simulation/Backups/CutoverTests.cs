@@ -33,6 +33,28 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
     }
 
     [Fact]
+    public void A_standby_follows_the_search_indexes_and_the_comparison_finds_one_that_it_has_lost()
+    {
+        StartBoth(target: Sharded(2));
+        Assert.Equal("OK", Ask(From, "FT.CREATE", "first", "SCHEMA", "f", "TAG"));
+        var copy = Follow();
+        AwaitNames("first");
+        Assert.Equal("OK", Ask(From, "FT.DROPINDEX", "first"));
+        AwaitNames();
+        Assert.Equal("OK", Ask(From, "FT.CREATE", "second", "SCHEMA", "f", "TAG"));
+        AwaitNames("second");
+
+        Assert.Equal("OK", Ask(To, "FT.DROPINDEX", "second"));
+        CutOver(copy, mayRepair: true);
+
+        AwaitToolLog("differ in their functions or search indexes");
+        AwaitNames("second");
+
+        void AwaitNames(params string[] names) =>
+            Assert.All(Target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
+    }
+
+    [Fact]
     public void Masters_of_both_sides_may_die_during_the_comparison()
     {
         StartBoth(Sharded(2), Sharded(2));

@@ -49,6 +49,37 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
     }
 
     [Fact]
+    public void Search_indexes_reach_every_shard_and_those_of_the_target_go_only_when_it_is_replaced()
+    {
+        Start(SingleServer);
+        Do(World, "FT.CREATE saved SKIPINITIALSCAN SCHEMA color TAG", "FT.ALIASADD current saved", "HSET a color red", "HSET b color red");
+        Create();
+        var target = StartAnother(Sharded(2));
+        Do(target, "FT.CREATE own SCHEMA f TAG");
+
+        // The second run of a restore first removes what the first has written.
+        var progress = new JobProgress();
+        var interrupted = StartRestore(target, new(), progress);
+        while (progress.Phase != "restoring")
+            World.Run(1);
+        interrupted.Kill();
+        Assert.Equal(1, Restore(target, new()).Indexes);
+        AssertNames("own", "saved");
+        Assert.Equal(2, Call(EntryOf(target), "FT.SEARCH", "current", "@color:{red}", "NOCONTENT")[0].Integer);
+
+        Restore(target, new() { Replaces = true });
+        AssertNames("saved");
+
+        var path = Save("/dump.rdb");
+        Do(World, "FT.DROPINDEX saved");
+        RestoreFiles(new() { Replaces = true }, path);
+        Assert.Equal(2, Call(Node(1), "FT.SEARCH", "current", "@color:{red}", "NOCONTENT")[0].Integer);
+
+        void AssertNames(params string[] names) =>
+            Assert.All(target.DataHosts, node => Await($"the indexes of {node}", () => Call(node, "FT._LIST").Items.Select(name => name.Text).SequenceEqual(names)));
+    }
+
+    [Fact]
     public void The_backup_of_a_half_restored_cluster_is_restored_only_by_its_time_and_with_a_warning()
     {
         Start(SingleServer);

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
@@ -56,6 +57,10 @@ internal sealed class EngineTarget : ITarget
     public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
     {
         Cleared.Add(slots);
+
+        // A real target flushes then.
+        if (slots.IsAll && database is null or 0)
+            Node.Engine.Definitions.ReplaceIndexes(IndexSet.Empty);
         foreach (var (index, key, _) in ReplayTest.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
             Node.Store[index].Remove(key);
         return Task.CompletedTask;
@@ -68,6 +73,9 @@ internal sealed class EngineTarget : ITarget
         Write(0, command.View);
         return Task.CompletedTask;
     }
+
+    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) =>
+        indexes.Count + Node.Engine.Indexes.All.Count > 0 ? BroadcastAsync(indexes.ToCommand(keepsOthers: false), stop) : Task.CompletedTask;
 
     public Task<SlotSet> CommitAsync(CancellationToken stop)
     {

@@ -52,6 +52,7 @@ internal sealed class RecordedShard(MemoryArchive archive)
         var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, new RdbReplicationFacts(_streamDatabase, new string('a', 40), _stream.Count))
         {
             FunctionLibraries = [.. Node.Engine.Definitions.GetFunctionLibraries()],
+            IndexDefinitions = Node.Engine.Indexes.GetDefinitionRequests(),
         };
         var dump = new StoreDump(snapshot, output, preamble);
         while (!dump.IsFinished)
