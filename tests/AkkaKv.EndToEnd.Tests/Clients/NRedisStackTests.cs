@@ -54,8 +54,8 @@ public abstract class NRedisStackTests(ISharedServer server)
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
-        RedisServerException search = await Assert.ThrowsAsync<RedisServerException>(() => database.FT().SearchAsync("index", new NRedisStack.Search.Query("*")));
-        Assert.StartsWith("ERR unknown command 'FT.SEARCH', with args beginning with: 'index'", search.Message);
+        RedisServerException series = await Assert.ThrowsAsync<RedisServerException>(() => database.TS().GetAsync("series"));
+        Assert.StartsWith("ERR unknown command 'TS.GET', with args beginning with: 'series'", series.Message);
         Assert.True(await database.StringSetAsync("nrs:after", 1));
     }
 

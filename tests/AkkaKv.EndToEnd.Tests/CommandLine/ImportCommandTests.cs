@@ -87,7 +87,7 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("replicaof db1 0", "replicaof = \"db1:0\"")]
     [InlineData("cluster-enabled yes", "config-file = \"nodes.conf\"")]
     [InlineData("user a.b on nopass +get ~*", "\"a.b\" {")]
-    [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nport 6385", "port = 6385")]
+    [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nloadmodule /lib/redisearch.so\nport 6385", "port = 6385")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE 0.001 initial_size 400", "bf-initial-size = 400")]
     public void A_rare_line_is_taken(string line, string expected)
     {

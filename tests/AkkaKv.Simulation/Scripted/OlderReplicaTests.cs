@@ -43,15 +43,45 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(o
         Assert.Equal("2", Ask(client, "WAIT", "2", "500"));
     }
 
+    [Fact]
+    public void A_release_without_search_follows_only_while_there_is_no_index()
+    {
+        string[] earlier = ["capa", "stream-state", "capa", "module-types"];
+        Start(new() { HasQuorum = false, NodesPerShard = 2, DownAfterMs = 30_000 });
+        var master = Master;
+        using var peer = Synchronize(master, "9.0.0", earlier);
+        Assert.Contains("+FULLRESYNC", Receive(peer), StringComparison.Ordinal);
+        Confirm(peer, master);
+        Assert.Equal("OK", Ask(master, "JSON.SET", "plain", "$", "1"));
+        Assert.Contains("plain", Receive(peer), StringComparison.Ordinal);
+
+        Assert.Equal("OK", Ask(master, "FT.CREATE", "too-new", "SCHEMA", "f", "TAG"));
+
+        Assert.DoesNotContain("FT.CREATE", Receive(peer), StringComparison.Ordinal);
+        Assert.Null(peer.Receive());
+        using var refused = Synchronize(master, "9.0.0", earlier);
+        Assert.Matches("-NOMASTERLINK .*too-new", Receive(refused));
+
+        // As after a start with this release's files.
+        var offset = long.Parse(Info(master, "replication", "master_repl_offset")) + 1;
+        using var level = Synchronize(master, "9.0.0", earlier, Info(master, "replication", "master_replid"), offset);
+        Assert.Matches("-NOMASTERLINK .*too-new", Receive(level));
+
+        Assert.Equal("OK", Ask(master, "FT.DROPINDEX", "too-new"));
+
+        using var admitted = Synchronize(master, "9.0.0", earlier);
+        Assert.Contains("plain", Receive(admitted), StringComparison.Ordinal);
+    }
+
     private static void Send(ISessionSocket peer, params string[] command) =>
         peer.Send(Encoding.ASCII.GetBytes($"*{command.Length}\r\n{string.Concat(command.Select(word => $"${word.Length}\r\n{word}\r\n"))}"));
 
-    private ISessionSocket Synchronize(Host master, string version)
+    private ISessionSocket Synchronize(Host master, string version, string[]? abilities = null, string history = "?", long offset = -1)
     {
         var peer = new SimulatedServer(World, master, Topology.DataPort).Connect();
-        Send(peer, "REPLCONF", "listening-port", "7000", "capa", "eof", "capa", "psync2", "version", version);
+        Send(peer, ["REPLCONF", "listening-port", "7000", "capa", "eof", "capa", "psync2", "version", version, .. abilities ?? []]);
         Assert.Equal("+OK\r\n", Receive(peer));
-        Send(peer, "PSYNC", "?", "-1");
+        Send(peer, "PSYNC", history, $"{offset}");
         return peer;
     }
 

@@ -17,12 +17,13 @@ public sealed class BuiltInModuleTests : IDisposable
     {
         Assert.Equal(
             """[["name", "ReJSON", "ver", (integer) 80800, "path", "", "args", []], ["name", "bf", "ver", (integer) 80800, "path", "", "args", []], """
-                + """["name", "vectorset", "ver", (integer) 1, "path", "", "args", []]]""",
+                + """["name", "vectorset", "ver", (integer) 1, "path", "", "args", []], ["name", "search", "ver", (integer) 80800, "path", "", "args", []]]""",
             _node.Line("MODULE LIST"));
         Assert.Equal(
             "# Modules\r\nmodule:name=ReJSON,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n"
                 + "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
-                + "module:name=vectorset,ver=1,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors|handle-repl-async-load]\r\n",
+                + "module:name=vectorset,ver=1,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors|handle-repl-async-load]\r\n"
+                + "module:name=search,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n",
             _node.Do("INFO", "modules").Text);
         Assert.Equal(RespKind.Map, _node.Do("HELLO", "3")[13][0].Kind);
     }
@@ -34,7 +35,8 @@ public sealed class BuiltInModuleTests : IDisposable
         Assert.Contains(["module", "bf"], _node.Do("COMMAND", "DOCS", "cms.query")[1].Items.Chunk(2).Select(pair => new[] { pair[0].Text, pair[1].Text }));
         Assert.Equal(["json"], Families("rejson"));
         Assert.Equal(["bf", "cf", "cms", "tdigest", "topk"], Families("bf"));
-        Assert.Empty(Families("search"));
+        Assert.Equal(["ft"], Families("search"));
+        Assert.Empty(Families("timeseries"));
 
         IEnumerable<string> Families(string module) => _node.Do("COMMAND", "LIST", "FILTERBY", "MODULE", module).Items.Select(name => name.Text.Split('.')[0]).Distinct();
     }
@@ -50,6 +52,7 @@ public sealed class BuiltInModuleTests : IDisposable
     [InlineData("cms", "cms")]
     [InlineData("topk", "topk")]
     [InlineData("tdigest", "tdigest")]
+    [InlineData("search", "ft")]
     public void An_ACL_category_has_exactly_the_commands_of_its_family(string category, string family)
     {
         Assert.Contains($"\"{category}\"", _node.Line("ACL CAT"));

@@ -23,7 +23,8 @@ public sealed class ReplicaDialectTests
 
     [Theory]
     [InlineData("stream-state", Dialect.CurrentWithoutModules)]
-    [InlineData("stream-state module-types", Dialect.Current)]
+    [InlineData("stream-state module-types", Dialect.CurrentWithoutSearch)]
+    [InlineData("stream-state module-types search-indexes", Dialect.Current)]
     [InlineData("stream-state observer", Dialect.Current)]
     public void A_node_of_ours_gets_the_types_of_modules_only_if_it_says_that_it_has_them(string abilities, Dialect expected)
     {

@@ -16,7 +16,7 @@ public sealed class UpstreamLinkTests
         var link = Started(new UpstreamSettings("h", 6379, 6380, AnnouncedAddress: "10.0.0.5", User: "repl", Password: "secret"));
         Assert.Equal(["send PING"], Step(link, UpstreamInput.Connected.Instance));
         Assert.Equal(
-            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0", "send REPLCONF capa eof capa psync2 capa stream-state capa module-types"],
+            ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0", "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
             Receive(link, "-NOAUTH Authentication required.\r\n"));
         Assert.Empty(Receive(link, "+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: ip-address\r\n-ERR Unrecognized REPLCONF option: version\r\n"));
         Assert.Equal(

@@ -65,10 +65,10 @@ public sealed class NewerRulesTests : IDisposable
     [Fact]
     public void Rules_on_arrays_vector_sets_and_other_modules_are_kept_in_their_order_and_allow_nothing()
     {
-        TestClient client = LogIn("+@SEARCH +ts.get -@write +arset +ARGET -ft.config|set +@array alldbs");
-        Assert.EndsWith("~* resetchannels -@all +@search +ts.get -@write +arset +arget -ft.config|set +@array\n", _node.Engine.Definitions.GetUserLines());
+        TestClient client = LogIn("+@TIMESERIES +ts.get -@write +arset +ARGET -ft.config|set +@array alldbs");
+        Assert.EndsWith("~* resetchannels -@all +@timeseries +ts.get -@write +arset +arget -ft.config|set +@array\n", _node.Engine.Definitions.GetUserLines());
         Assert.StartsWith("(error) NOPERM", client.Line("GET a"));
-        Assert.Equal("[]", _node.Line("ACL CAT search"));
+        Assert.Equal("[]", _node.Line("ACL CAT timeseries"));
         Assert.Contains("Unknown command", _node.Line("ACL SETUSER u +nosuch.get"));
     }
 

@@ -28,5 +28,6 @@ internal static class SearchSamples
         new("ft._createifnx", "FT._CREATEIFNX i SCHEMA t TAG", ReplyShape.Ok),
         new("ft._dropifx", "FT._DROPIFX i", ReplyShape.Ok, Create),
         new("ft._dropindexifx", "FT._DROPINDEXIFX i", ReplyShape.Ok, Create),
+        new("ft._restore", "FT._RESTORE *5\r\n$9\r\nFT.CREATE\r\n$1\r\ni\r\n$6\r\nSCHEMA\r\n$1\r\nt\r\n$3\r\nTAG\r\n FLUSH", ReplyShape.Ok),
     ];
 }

@@ -1,0 +1,179 @@
+using System.Buffers;
+using System.Text;
+using AkkaKv.Commands.Search;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Platform;
+using AkkaKv.Tests.Persistence;
+using static AkkaKv.Tests.Search.Definitions.RedisSearchBytes;
+
+namespace AkkaKv.Tests.Search.Definitions;
+
+/// <summary>The definitions of indexes in our RDB files and in those of Redis and Valkey.</summary>
+public sealed class SavedIndexesTests : IDisposable
+{
+    private static readonly byte[] LaterKey = RdbBytes.Key(0, "later", RdbBytes.Text("value"));
+    private static readonly object[] Price = Field("price", 2, 0);
+
+    private static readonly object[] Shop =
+    [
+        "shop", 0x4b, 4,
+        new object[] { "title", 1, "$.title", 1, 0x343, 0, 0, 2.5 },
+        new object[] { "tags", 1, "$.tags[*]", 8, 0x21, 1, 3, new byte[1] },
+        new object[] { "kind", 1, "$.kind", 8, 0, -1, 2, ";"u8.ToArray() },
+        new object[] { "place", 1, "$.place", 4, 0x04, -1 },
+        "JSON", 2, "a:", "b:", 1, "@kind!='x'", 0, 1, "$.rank", 0, 0.5, 0, 0,
+        2, "foo"u8.ToArray(), "bar"u8.ToArray(), 0, 2, "current", "store",
+    ];
+
+    private Store _store = new(1, hashSeed: 1);
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public void An_index_of_Redis_becomes_its_requests_however_the_file_is_cut()
+    {
+        var file = File(Indexes(25, Shop, Plain("second", 25, Price)), LaterKey);
+        foreach (var size in (int[])[1, 7, file.Length])
+        {
+            var saved = Load(file, size);
+            Assert.Equal(
+                [
+                    "FT.CREATE shop ON JSON PREFIX 2 a: b: FILTER @kind!='x' SCORE_FIELD $.rank SCORE 0.5 NOFREQS STOPWORDS 2 foo bar SCHEMA "
+                    + "$.title AS title TEXT WEIGHT 2.5 NOSTEM WITHSUFFIXTRIE INDEXEMPTY INDEXMISSING SORTABLE $.tags[*] AS tags TAG CASESENSITIVE SORTABLE UNF "
+                    + "$.kind AS kind TAG SEPARATOR ; $.place AS place GEO NOINDEX",
+                    "FT.ALIASADD current shop",
+                    "FT.ALIASADD store shop",
+                    "FT.CREATE second ON HASH PREFIX 1  SCORE 1 SCHEMA price NUMERIC",
+                ],
+                Lines(saved.Requests));
+            Assert.Empty(IndexSet.Of(saved).Losses);
+            Assert.Equal(1, _store[0].Count);
+        }
+    }
+
+    [Theory]
+    [InlineData(19, new object[] { 0, 0, 3, 2, 1024, 1024 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE")]
+    [InlineData(21, new object[] { 24, 1, 1, 3, 0, 0, 1024, 8, 100, 20 }, "HNSW 12 TYPE FLOAT64 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(24, new object[] { 12, 0, 0, 3, 1, 0, 1024, 1024 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC IP")]
+    [InlineData(24, new object[] { 6, 2, 1, 0, 3, 3, 2, 0, 1024, 8, 100, 20 }, "HNSW 12 TYPE FLOAT16 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    [InlineData(25, new object[] { 12, 0, 0, 3, 1, 0 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC IP")]
+    [InlineData(25, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.5 }, "HNSW 14 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20 EPSILON 0.5")]
+    [InlineData(27, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.0, 1 }, "HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
+    public void A_vector_field_is_read_in_each_encoding(int version, object[] saved, string expected)
+    {
+        var indexes = Load(File(Indexes(version, Plain("i", version, Field("v", 16, 0, saved), Price))));
+        Assert.EndsWith($"SCHEMA v VECTOR {expected} price NUMERIC", Assert.Single(Lines(indexes.Requests)));
+        Assert.Equal(1, IndexSet.Of(indexes).Count);
+    }
+
+    [Fact]
+    public void What_is_not_served_is_named_and_everything_else_is_loaded()
+    {
+        var indexes = IndexSet.Of(Load(File(
+            ModuleData("scdtype00", 1),
+            Indexes(
+                25,
+                Plain("shapes", 25, Field("area", 32, 0, 1)),
+                Plain("vamana", 25, Field("v", 16, 0, 12, 2, 3, 0, 0, 3, 0, 0, 0, 32, 200, 0, 10, 0.01)),
+                ["german", UsualFlags, 1, Price, Rule(25, language: 9), 0, 0],
+                ["similar", UsualFlags | 0x100, 1, Price, Rule(25), 1, "car", 2, "g1", "g2", 0, 0]),
+            RdbBytes.Key(0, "first", RdbBytes.Text("value")),
+            [252, .. RdbBytes.Int64(long.MaxValue / 2), .. ModuleKey("hints", "trietype0", 1, "hello", 1.0, 0)],
+            LaterKey,
+            ModuleData("scdtype00", 1, 1, "words", 1, "hello", 1.0),
+            ModuleData("Vk-Search", 1, 1, "anything"))));
+
+        Assert.StartsWith("FT.CREATE similar ", Assert.Single(Lines(indexes.Requests)));
+        string[] named = ["\"german\"", "synonyms of the search index \"similar\"", "\"hints\"", "dictionaries", "Valkey", "\"shapes\"", "\"vamana\""];
+        Assert.Equal(named.Length, indexes.Losses.Count);
+        Assert.All(named.Zip(indexes.Losses), pair => Assert.Contains(pair.First, pair.Second));
+        Assert.Equal(2, _store[0].Count);
+        Assert.Equal(Database.NoExpiry, _store[0].Find("later"u8).ExpireAtMs);
+    }
+
+    [Fact]
+    public void An_encoding_that_has_changed_is_named_with_the_index_at_which_reading_ends()
+    {
+        var saved = Load(File(Indexes(40, Plain("old", 40, Price), Plain("new", 40, Field("price", 2, 0, 1.5)), Plain("last", 40, Price)), LaterKey));
+        Assert.Single(saved.Requests);
+        Assert.StartsWith("The search index \"new\" and 1 after it are left out", Assert.Single(saved.Losses));
+        Assert.Equal(1, _store[0].Count);
+    }
+
+    [Fact]
+    public void Damaged_definitions_of_Redis_are_left_out_or_refused_as_damage()
+    {
+        var (random, intact, taken) = (new Random(1), File(Indexes(25, Shop)), 0);
+        for (var round = 0; round < 1_000; round++)
+        {
+            byte[] file = [.. intact];
+            file[random.Next(9, file.Length)] = (byte)random.Next(round % 2 == 0 ? 8 : 256);
+            Assert.True(Record.Exception(() => taken += IndexSet.Of(Load(file)).Count) is null or RdbFormatException);
+        }
+
+        Assert.InRange(taken, 100, 900);
+    }
+
+    [Fact]
+    public void Our_definitions_are_one_auxiliary_field_that_a_file_without_indexes_lacks()
+    {
+        var requests = IndexSet.Of(Load(File(Indexes(25, Shop)))).Requests;
+        var file = Save(requests);
+        Assert.Equal(Lines(requests), Lines(IndexSet.Of(Load(file)).Requests));
+        Assert.Contains("akkakv-search-indexes", Assert.Single(RdbSamples.Read(file).Records.Except(RdbSamples.Read(Save([])).Records)));
+        Assert.DoesNotContain("search", Encoding.Latin1.GetString(Save([])));
+    }
+
+    [Fact]
+    public void A_definition_of_a_later_release_stops_the_load()
+    {
+        var saved = Load(Save([[.. "FT.CREATE i SCHEMA area GEOSHAPE".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
+        Assert.Contains("GEOSHAPE", Assert.Throws<NotSupportedException>(() => IndexSet.Of(saved)).Message);
+    }
+
+    [Fact]
+    public void A_conversion_loses_indexes_only_if_it_is_told_to()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        var (source, target) = (Path.Combine(folder.FullName, "source.rdb"), Path.Combine(folder.FullName, "target.rdb"));
+        try
+        {
+            System.IO.File.WriteAllBytes(source, Save(Load(File(Indexes(25, Shop))).Requests));
+            Assert.Contains("\"shop\" would be lost", Convert(dropsIndexes: false));
+            Assert.Null(Convert(dropsIndexes: true));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        string? Convert(bool dropsIndexes) =>
+            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(source, target, Dialect.Redis88WithModules, null);
+    }
+
+    private static string[] Lines(IEnumerable<byte[][]> requests) => [.. requests.Select(request => string.Join(' ', request.Select(Encoding.Latin1.GetString)))];
+
+    private static byte[] Save(IReadOnlyList<byte[][]> requests)
+    {
+        using var store = new Store(1, hashSeed: 1);
+        using var snapshot = store.TryBeginSnapshot()!;
+        var output = new ArrayBufferWriter<byte>();
+        Assert.True(new StoreDump(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
+        return output.WrittenSpan.ToArray();
+    }
+
+    private SavedIndexes Load(byte[] file, int pieceBytes = 4096)
+    {
+        _store.Dispose();
+        _store = new Store(1, hashSeed: 1);
+        var loader = new StoreLoader(_store);
+        var reader = new RdbReader(loader);
+        foreach (var piece in file.Chunk(pieceBytes))
+            reader.Feed(piece);
+        reader.Complete();
+        return loader.Indexes;
+    }
+}
