@@ -11,6 +11,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
     private static readonly SearchValues<byte> Escapable = SearchValues.Create(" \t\n\v\f\r!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~"u8);
 
     private int _position;
+    private int _ignored;
     private QueryToken _last;
 
     /// <summary>Removes the backslashes before punctuation and white space.</summary>
@@ -37,9 +38,21 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
     {
         while (_position < text.Length)
         {
-            if (text[_position] > ' ' && Read(_position) is { } token)
+            if (text[_position] <= ' ')
+            {
+                _position++;
+                continue;
+            }
+
+            if (Read(_position) is { } token)
             {
                 return _last = token;
+            }
+
+            // Finding out that a character means nothing costs as much as reading a token.
+            if (++_ignored > QueryLimits.PartsMax)
+            {
+                throw new SearchException($"Query has more than {QueryLimits.PartsMax} separators at offset {_position}");
             }
 
             _position++;

@@ -117,9 +117,15 @@ public static class DefinitionParser
             fields.Add(field);
         }
 
-        return fields.Count(field => field is TextField) <= SchemaLimits.TextFieldsMax
-            ? index with { Fields = fields }
-            : throw new SearchException($"Schema is limited to {SchemaLimits.TextFieldsMax} TEXT fields");
+        if (fields.Count(field => field is TextField) > SchemaLimits.TextFieldsMax)
+        {
+            throw new SearchException($"Schema is limited to {SchemaLimits.TextFieldsMax} TEXT fields");
+        }
+
+        // The filter is compiled here only to be checked, so that an index can be made of every definition that parses.
+        IndexDefinition complete = index with { Fields = fields };
+        DocumentFilter.Of(complete);
+        return complete;
     }
 
     private static JsonPath ParsePath(string text, string attribute, IndexDefinition index)
