@@ -17,6 +17,8 @@ internal static class FuzzTargets
         (ArchiveTarget.TargetName, () => new ArchiveTarget()),
         (ReplicationTarget.TargetName, () => new ReplicationTarget()),
         (HoconTarget.TargetName, () => new HoconTarget()),
+        (QueryTarget.TargetName, () => new QueryTarget()),
+        (SchemaTarget.TargetName, () => new SchemaTarget()),
         (RemotingTarget.TargetName, () => new RemotingTarget()),
         (HelloTarget.TargetName, () => new HelloTarget()),
         (AccessTarget.TargetName, () => new AccessTarget()),

@@ -19,6 +19,8 @@ public sealed class FuzzSliceTests
     [InlineData("archive", 2_000)]
     [InlineData("replication", 10_000)]
     [InlineData("hocon", 10_000)]
+    [InlineData("query", 3_000)]
+    [InlineData("schema", 3_000)]
     [InlineData("remoting", 5_000)]
     [InlineData("hello", 10_000)]
     [InlineData("acl", 1_000)]

@@ -1,0 +1,101 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Proof.Fuzz.Targets;
+
+/// <summary>A query of FT.SEARCH, in both dialects: refused, or a tree that keeps the promises on which matching relies. It is also split and stemmed as a text.</summary>
+internal sealed class QueryTarget : IFuzzTarget
+{
+    public const string TargetName = "query";
+
+    private const string Create =
+        "FT.CREATE idx SCHEMA t TEXT u TEXT INDEXEMPTY tag TAG INDEXMISSING n NUMERIC g GEO v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+
+    private static readonly string[] Clauses =
+    [
+        "running", "the", "É\\-x", "12", "-1.5e3", "ab*", "*ab*", "%%abc%%", "w'a?\\**'", "\"a the b\"", "''", "$p", "@tag:{a b | 'c' | de* | $p}",
+        "@n:[(1 +inf]", "@n>=-$k", "@n:[5]", "@g:[1 2 3 km]", "ismissing(@tag)", "@v:[VECTOR_RANGE 1 $v]=>{$yield_distance_as: d; $epsilon: 1}",
+    ];
+
+    private static readonly string[] Prefixes = ["-", "~", "@t:", "@t|u:", ""];
+    private static readonly string[] Suffixes = ["", "", "=>{$weight: 2; $slop: 1; $inorder: true}"];
+    private static readonly string[] Endings = ["", "", "=>[KNN $k @v $v AS s]", "=>[KNN 2 @v $v EF_RUNTIME 5]=>{$hybrid_policy: batches}"];
+
+    private readonly IndexDefinition _index = DefinitionParser.Parse(new OwnedArguments([.. Create.Split(' ').Select(Encoding.UTF8.GetBytes)]).View);
+    private readonly Dictionary<string, byte[]> _parameters = new() { ["p"] = [.. "A b\\"u8], ["k"] = [.. "3"u8], ["v"] = new byte[8] };
+    private readonly byte[] _word = new byte[Tokenizer.WordLengthMax];
+
+    /// <inheritdoc/>
+    public string Name => TargetName;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Words { get; } = [.. Clauses, .. Endings[2..], "=>", .. "()[]{}|-~*%@$:;\\\"' ".Select(sign => $"{sign}")];
+
+    /// <inheritdoc/>
+    public byte[] Generate(Random random) => Encoding.UTF8.GetBytes(Expression(random, depth: 3) + Pick(random, Endings));
+
+    /// <inheritdoc/>
+    public void Run(byte[] input)
+    {
+        foreach (ReadOnlySpan<byte> word in new Tokenizer(input, _word))
+        {
+            EnglishStemmer.Stem(word, new byte[word.Length]);
+        }
+
+        for (int dialect = 1; dialect <= 2; dialect++)
+        {
+            try
+            {
+                Check(QueryParser.Parse(input, _index, new QueryOptions { Dialect = dialect, Parameters = _parameters }).Filter, input);
+            }
+            catch (SearchException)
+            {
+                // A refusal is a correct answer.
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+    }
+
+    private static void Check(QueryNode node, byte[] input)
+    {
+        IReadOnlyList<QueryNode> children = node switch
+        {
+            AndNode { Children.Count: < 2 } or OrNode { Children.Count: < 2 } or TagNode { Patterns.Count: 0 } or { Weight: not (>= 0 and <= float.MaxValue) }
+                or RangeNode { Min: double.NaN } or RangeNode { Max: double.NaN } or VectorRangeNode { Vector.Length: not 8 } =>
+                throw new FuzzFindingException($"the query has the node {node}"),
+            AndNode and => and.Children,
+            OrNode or => or.Children,
+            NotNode not => [not.Child],
+            OptionalNode optional => [optional.Child],
+            _ => [],
+        };
+        if (node is WordNode { Pattern: var pattern })
+        {
+            TermMatcher.Matches(pattern, input.AsSpan(0, Math.Min(input.Length, Tokenizer.WordLengthMax)));
+            if (pattern.Kind != PatternKind.Wildcard && pattern.Text.Length > 0 && !TermMatcher.Matches(pattern, pattern.Text))
+                throw new FuzzFindingException("a pattern does not match its own text");
+        }
+
+        foreach (QueryNode child in children)
+        {
+            Check(child, input);
+        }
+    }
+
+    private static string Expression(Random random, int depth) => random.Next(depth == 0 ? 1 : 4) switch
+    {
+        0 => Pick(random, Clauses),
+        1 => $"{Pick(random, Prefixes)}({Expression(random, depth - 1)}){Pick(random, Suffixes)}",
+        int kind => $"{Expression(random, depth - 1)}{(kind == 2 ? " " : "|")}{Expression(random, depth - 1)}",
+    };
+
+    private static string Pick(Random random, string[] choices) => choices[random.Next(choices.Length)];
+}

@@ -1,0 +1,98 @@
+using System.Text;
+using AkkaKv.Search;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Text;
+
+namespace AkkaKv.Tests.Search.Language;
+
+public sealed class QueryPropertyTests
+{
+    // A set of the 64 documents that have each possible choice of six terms.
+    private static readonly ulong[] DocumentsWith =
+        [.. Enumerable.Range(0, 6).Select(term => Enumerable.Range(0, 64).Aggregate(0UL, (set, document) => set | ((ulong)((document >> term) & 1) << document)))];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_random_formula_selects_the_documents_that_it_was_written_for(int dialect)
+    {
+        var random = new Random(dialect);
+        for (int i = 0; i < 1000; i++)
+        {
+            (string text, ulong documents, _) = Formula(random, dialect, depth: 4);
+            Assert.True(documents == Evaluate(QueryText.Parse(text, $"DIALECT {dialect}").Filter), text);
+        }
+    }
+
+    [Fact]
+    public void An_escaped_value_is_the_same_term_in_a_query_as_in_a_document()
+    {
+        string[] characters = [.. "aZ9_ !\"#$%&'()*+-./:;<=>?@[\\]^`{|}~éÉİȺ中".Select(character => character.ToString()), "😀"];
+        var random = new Random(3);
+        byte[] buffer = new byte[TagSplitter.TagLengthMax];
+        for (int i = 0; i < 1000; i++)
+        {
+            string value = $"X{string.Concat(random.GetItems(characters, random.Next(8)))}y";
+            string escaped = string.Concat(value.Select(character => character < 128 && !char.IsLetterOrDigit(character) ? $"\\{character}" : $"{character}"));
+            string options = $"DIALECT {1 + (i % 2)}";
+
+            var words = new Tokenizer(Encoding.UTF8.GetBytes(escaped), buffer);
+            Assert.True(words.MoveNext());
+            Assert.Equal(words.Current.ToArray(), Assert.IsType<WordNode>(QueryText.Parse(escaped, options).Filter).Pattern.Text);
+
+            var tags = new TagSplitter(Encoding.UTF8.GetBytes(value), (TagField)QueryText.Index.FindField("tag")!, buffer);
+            Assert.True(tags.MoveNext());
+            Assert.Equal(tags.Current.ToArray(), Assert.IsType<TagNode>(QueryText.Parse($"@tag:{{{escaped}}}", options).Filter).Patterns[0].Text);
+        }
+    }
+
+    [Fact]
+    public void A_sign_that_closes_nothing_is_reported_where_it_stands()
+    {
+        var random = new Random(4);
+        for (int i = 0; i < 200; i++)
+        {
+            string before = Formula(random, dialect: 2, depth: 3).Text;
+            string text = $"{before}{")]};"[i % 4]} {Formula(random, dialect: 2, depth: 2).Text}";
+            Assert.StartsWith($"Syntax error at offset {before.Length} near ", Assert.Throws<SearchException>(() => QueryText.Parse(text)).Message);
+        }
+    }
+
+    // Dialect 2 gets only the parentheses that it needs. Looseness is 0 for an operand, 1 for an intersection and 2 for a union.
+    private static (string Text, ulong Documents, int Looseness) Formula(Random random, int dialect, int depth)
+    {
+        int term = random.Next(6);
+        int kind = depth == 0 ? 0 : random.Next(4);
+        if (kind == 0)
+        {
+            string[] forms = [$"w{term}", $"@t:w{term}", $"\"W{term}\"", $"@tag:{{w{term}}}", $"@n:[{term} {term}]"];
+            return (forms[random.Next(forms.Length)], DocumentsWith[term], 0);
+        }
+
+        (string left, ulong inLeft) = Operand(kind - 1);
+        if (kind == 1)
+        {
+            return ($"-{left}", ~inLeft, 0);
+        }
+
+        (string right, ulong inRight) = Operand(kind - 1);
+        return kind == 2 ? ($"{left} {right}", inLeft & inRight, 1) : ($"{left}|{right}", inLeft | inRight, 2);
+
+        (string, ulong) Operand(int loosenessMax)
+        {
+            (string text, ulong documents, int looseness) = Formula(random, dialect, depth - 1);
+            return (dialect == 1 || looseness > loosenessMax ? $"({text})" : text, documents);
+        }
+    }
+
+    private static ulong Evaluate(QueryNode node) => node switch
+    {
+        AndNode and => and.Children.Aggregate(ulong.MaxValue, (set, child) => set & Evaluate(child)),
+        OrNode or => or.Children.Aggregate(0UL, (set, child) => set | Evaluate(child)),
+        NotNode not => ~Evaluate(not.Child),
+        WordNode word => DocumentsWith[word.Pattern.Text[1] - '0'],
+        TagNode tag => DocumentsWith[tag.Patterns[0].Text[1] - '0'],
+        _ => DocumentsWith[(int)((RangeNode)node).Min],
+    };
+}

@@ -1,0 +1,49 @@
+using System.Text;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
+using static System.FormattableString;
+
+namespace AkkaKv.Tests.Search.Language;
+
+/// <summary>Parses queries for one schema, and prints their trees.</summary>
+internal static class QueryText
+{
+    public static readonly IndexDefinition Index = Requests.Define(
+        "SCHEMA t TEXT u TEXT INDEXEMPTY tag TAG INDEXMISSING exact TAG CASESENSITIVE INDEXEMPTY n NUMERIC g GEO hidden NUMERIC SORTABLE NOINDEX a.b TAG "
+        + "v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 flat VECTOR FLAT 6 TYPE FLOAT16 DIM 4 DISTANCE_METRIC IP");
+
+    private const string Parameters = "PARAMS 14 vec 12345678 short 123 word Hello five 5 open (5 odd a-B|c} long ";
+
+    public static Query Parse(string text, string options = "DIALECT 2")
+    {
+        var reader = new QueryOptionsReader(defaultDialect: 1);
+        var arguments = Requests.Of($"{Parameters}{new string('x', 2000)} {options}");
+        for (int position = 0; position < arguments.Count;)
+        {
+            Assert.True(reader.TryRead(arguments, ref position));
+        }
+
+        return QueryParser.Parse(Encoding.UTF8.GetBytes(text), Index, reader.Options);
+    }
+
+    public static string Print(QueryNode node) => node switch
+    {
+        AllNode => "all",
+        NothingNode => "nothing",
+        AndNode and => $"and{(and.Slop is { } slop ? $"/{slop}" : "")}{(and.IsInOrder ? ">" : "")}({Print(and.Children)})",
+        OrNode or => $"or({Print(or.Children)})",
+        NotNode not => $"not({Print(not.Child)})",
+        OptionalNode optional => $"maybe({Print(optional.Child)})",
+        WordNode word => $"{(word.Fields == 1 ? "t:" : word.Fields == 2 ? "u:" : "")}{Print(word.Pattern)}",
+        TagNode tag => $"{tag.Field.Name}{{{string.Join(',', tag.Patterns.Select(Print))}}}",
+        RangeNode range => Invariant($"{range.Field.Name}{(range.ExcludesMin ? '(' : '[')}{range.Min} {range.Max}{(range.ExcludesMax ? ')' : ']')}"),
+        CircleNode circle => Invariant($"circle({circle.Longitude} {circle.Latitude} {circle.RadiusMeters})"),
+        VectorRangeNode range => Invariant($"near({range.Field.Name},{range.Radius},{range.DistanceName},{range.Epsilon})"),
+        _ => $"missing({((MissingNode)node).Field.Name})",
+    } + (node.Weight == 1 ? "" : Invariant($"^{node.Weight}"));
+
+    private static string Print(IEnumerable<QueryNode> nodes) => string.Join(' ', nodes.Select(Print));
+
+    private static string Print(TermPattern pattern) =>
+        (pattern.Kind == PatternKind.Exact ? "" : $"{pattern.Kind}{(pattern.EditsMax > 0 ? pattern.EditsMax : "")}=") + Encoding.UTF8.GetString(pattern.Text);
+}

@@ -1,0 +1,13 @@
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Tests.Search.Language;
+
+/// <summary>Requests and definitions from words with spaces between them.</summary>
+internal static class Requests
+{
+    public static Arguments Of(string words) => new OwnedArguments([.. words.Split(' ').Select(Encoding.UTF8.GetBytes)]).View;
+
+    public static IndexDefinition Define(string words) => DefinitionParser.Parse(Of($"FT.CREATE idx {words}"));
+}
