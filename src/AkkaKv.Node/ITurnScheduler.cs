@@ -12,7 +12,7 @@ public interface ITurnScheduler
     /// <summary>Runs the work after a delay, and then at an interval. It replaces a timer with the same name.</summary>
     void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work);
 
-    /// <summary>The timer's work does not run any more, even if it is due already.</summary>
+    /// <summary>Cancels a timer. Its work does not run, even if it is already due.</summary>
     void CancelTimer(string name);
 }
 

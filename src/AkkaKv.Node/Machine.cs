@@ -24,7 +24,7 @@ public sealed record Machine
     /// <summary>Sockets and host names.</summary>
     public required INetwork Network { get; init; }
 
-    /// <summary>The process id, and what the process uses.</summary>
+    /// <summary>The process id and resource usage.</summary>
     public required IProcess Process { get; init; }
 
     /// <summary>Random numbers.</summary>
@@ -36,6 +36,6 @@ public sealed record Machine
     /// <summary>Files.</summary>
     public required IDisk Disk { get; init; }
 
-    /// <summary>Tells whether another process of this machine has ended; null: nothing does.</summary>
+    /// <summary>Detects that another process on this machine has ended; null if that is not available.</summary>
     public IBeacons? Beacons { get; init; }
 }

@@ -1,9 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// What a process says about the cluster that it belongs to: the cluster's id (32 hexadecimal digits), <see cref="Pending"/>, or nothing. Redis, earlier versions and
-/// processes without <c>akkakv.cluster.port</c> say nothing, and are accepted everywhere.
-/// </summary>
+/// <summary>The cluster id that a process claims: an id of 32 hexadecimal digits, <see cref="Pending"/>, or empty. Redis, earlier versions and processes without <c>akkakv.cluster.port</c> claim none, and are accepted everywhere.</summary>
 public static class ClusterIds
 {
     /// <summary>The process belongs to a cluster and has not learned its id yet.</summary>

@@ -3,39 +3,39 @@ using System.Text.Json.Nodes;
 
 namespace AkkaKv.Slots;
 
-/// <summary>A shard at the beginning of its cluster.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Slots">Its slots.</param>
-/// <param name="Nodes">Its nodes, the master first.</param>
+/// <summary>A shard as it was when its cluster was bootstrapped.</summary>
+/// <param name="Name">The shard's name.</param>
+/// <param name="Slots">The shard's slots.</param>
+/// <param name="Nodes">The shard's nodes, the master first.</param>
 public sealed record FoundedShard(string Name, IReadOnlyList<SlotRange> Slots, IReadOnlyList<ShardNode> Nodes);
 
 /// <summary>A data node whose process is a sentinel, too.</summary>
 /// <param name="Node">The data node.</param>
-/// <param name="BusPort">The port at which the processes of the cluster speak to each other.</param>
+/// <param name="BusPort">The cluster port, on which the processes talk to each other.</param>
 public sealed record FoundedVoter(ShardNode Node, int BusPort)
 {
     /// <summary>The name of the process.</summary>
     public string Name => $"{Node.Host.Replace(':', '_')}-{Node.Port}";
 }
 
-/// <summary>A cluster that was put together by hand: all that each of its nodes must know to be a part of it.</summary>
-/// <param name="Secret">Only processes that know it are let in.</param>
-/// <param name="NodesPerShard">So many nodes make a shard.</param>
-/// <param name="Voters">Those that decide together who is a master.</param>
-/// <param name="Shards">The shards at the beginning.</param>
+/// <summary>A manually created cluster: everything that a node needs to join it.</summary>
+/// <param name="Secret">The secret that a process must know to join.</param>
+/// <param name="NodesPerShard">The number of nodes per shard.</param>
+/// <param name="Voters">The nodes that elect the masters.</param>
+/// <param name="Shards">The initial shards.</param>
 public sealed record FoundedCluster(string Secret, int NodesPerShard, IReadOnlyList<FoundedVoter> Voters, IReadOnlyList<FoundedShard> Shards)
 {
-    /// <summary>The masters vote, as in Redis Cluster, and replicas where they are few. More than these would only have more to say to each other.</summary>
+    /// <summary>The most voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.</summary>
     private const int VotersMax = 5;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Builds the cluster from its masters and replicas, and picks the voters.</summary>
     /// <param name="shards">The masters in the order of their slots, with their replicas.</param>
-    /// <param name="secret">What only its nodes are to know.</param>
+    /// <param name="secret">The cluster's secret.</param>
     public static FoundedCluster Of(IReadOnlyList<(GatheredNode Master, List<GatheredNode> Replicas)> shards, string secret)
     {
         List<GatheredNode> nodes = [.. shards.Select(shard => shard.Master), .. shards.SelectMany(shard => shard.Replicas)];
 
-        // An even number would need one more to agree than the odd one below it.
+        // Use an odd number: one more voter would also need one more vote for a majority.
         var voters = Math.Min(VotersMax, nodes.Count - (nodes.Count % 2 == 0 ? 1 : 0));
         return new FoundedCluster(
             secret,
@@ -45,7 +45,7 @@ public sealed record FoundedCluster(string Secret, int NodesPerShard, IReadOnlyL
     }
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
-    /// <exception cref="FormatException">That is no cluster.</exception>
+    /// <exception cref="FormatException">The JSON does not describe a cluster.</exception>
     public static FoundedCluster Parse(JsonElement json)
     {
         try
@@ -65,7 +65,7 @@ public sealed record FoundedCluster(string Secret, int NodesPerShard, IReadOnlyL
         }
     }
 
-    /// <summary>For files, and for other nodes.</summary>
+    /// <summary>The cluster as JSON, for files and for other nodes.</summary>
     public JsonObject ToJson() => new()
     {
         ["secret"] = Secret,

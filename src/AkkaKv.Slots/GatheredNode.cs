@@ -2,19 +2,19 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>What a data node says of itself while a cluster is put together by hand; also a line of text, by which nodes tell each other.</summary>
-/// <param name="Node">Where it is reached.</param>
-/// <param name="BusPort">The port at which the nodes will speak to each other.</param>
-/// <param name="Stamp">Of two lines of one node the larger one is the newer.</param>
-/// <param name="Slots">The slots that it was given.</param>
-/// <param name="MasterId">The node that it is to replicate; empty: none.</param>
-/// <param name="ShardName">Its shard, in a cluster that exists; empty: there is none yet.</param>
+/// <summary>A data node's own state during a manual cluster bootstrap. Nodes exchange it as one line of text.</summary>
+/// <param name="Node">The node's address.</param>
+/// <param name="BusPort">The cluster port, on which the nodes will talk to each other.</param>
+/// <param name="Stamp">The version of this state; a larger stamp is newer.</param>
+/// <param name="Slots">The slots assigned to the node.</param>
+/// <param name="MasterId">The id of the master that the node will replicate; empty for none.</param>
+/// <param name="ShardName">The node's shard in an existing cluster; empty if it has none yet.</param>
 public sealed record GatheredNode(ShardNode Node, int BusPort, long Stamp, IReadOnlyList<SlotRange> Slots, string MasterId, string ShardName = "")
 {
     private const string None = "-";
 
     /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">That is no such line.</exception>
+    /// <exception cref="FormatException">The line is malformed.</exception>
     public static GatheredNode Parse(string line)
     {
         var parts = line.Split(' ');

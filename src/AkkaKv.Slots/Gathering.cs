@@ -3,20 +3,17 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// A cluster that is put together by hand, as <c>redis-cli --cluster create</c> does it: nodes that are started alone are given their slots, meet each other, and are told whom to replicate. When every slot has
-/// its master and every node its part, the cluster can begin.
-/// </summary>
-/// <remarks>Each node speaks for itself alone, and tells all that it has heard. So all of them come to know the same, in whatever order they meet.</remarks>
+/// <summary>The bootstrap of a manually created cluster, as with <c>redis-cli --cluster create</c>: standalone nodes are given their slots, meet each other, and are assigned their masters. The cluster can start when every slot has a master and every node has a role.</summary>
+/// <remarks>Each node changes only its own state, and gossips all the states that it knows. So all nodes converge, in whatever order they meet.</remarks>
 public sealed class Gathering
 {
-    /// <summary>Nobody changes anything for so long before the cluster begins: who puts it together may look at it once more.</summary>
+    /// <summary>How long nothing must change before the cluster starts, so that the creating tool can check it once more.</summary>
     private const long QuietMs = 2_500;
 
-    /// <summary>Others are asked so often.</summary>
+    /// <summary>The interval between two gossip rounds.</summary>
     private const long AskEveryMs = 200;
 
-    /// <summary>So many of those that are known are asked each time, while there is news. What one knows reaches a thousand in ten rounds.</summary>
+    /// <summary>The number of known nodes contacted per round after a recent change. A change reaches a thousand nodes in ten rounds.</summary>
     private const int AskedAtOnce = 3;
 
     private const long NewsMs = 1_000;
@@ -24,35 +21,35 @@ public sealed class Gathering
     private readonly SortedDictionary<string, GatheredNode> _nodes = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _toMeet = [];
 
-    /// <summary>Lines that were read already: mostly a node says nothing new.</summary>
+    /// <summary>Lines that were already parsed, because most gossip repeats known state.</summary>
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
     private long _changedAt;
     private long _askAt;
     private int _asked;
     private string? _told;
 
-    /// <summary>A node that knows nobody.</summary>
-    /// <param name="self">Where it is reached, as far as it knows.</param>
-    /// <param name="busPort">The port at which it will speak to others.</param>
+    /// <summary>Starts with no other known nodes.</summary>
+    /// <param name="self">This node's address, as far as it knows it.</param>
+    /// <param name="busPort">The cluster port, on which it will talk to the others.</param>
     /// <param name="now">Unix milliseconds.</param>
     public Gathering(ShardNode self, int busPort, long now) => Say(new GatheredNode(self, busPort, now, [], ""), now);
 
-    /// <summary>This node.</summary>
+    /// <summary>This node's own state.</summary>
     public GatheredNode Own { get; private set; }
 
-    /// <summary>The cluster that this node is about to join, because one that it has met belongs to it; null: there is none yet.</summary>
+    /// <summary>The cluster that this node is about to join, because a node that it has met belongs to it; null if there is none yet.</summary>
     public FoundedCluster? Joined { get; private set; }
 
-    /// <summary>Whether its address was given, and is not what clients connect to.</summary>
+    /// <summary>Whether the node's address is configured, rather than learned from its clients' connections.</summary>
     public bool IsAnnounced { get; init; }
 
-    /// <summary>Whether it knows nobody else.</summary>
+    /// <summary>Whether the node knows no other nodes.</summary>
     public bool IsAlone => _nodes.Count == 1 && _toMeet.Count == 0;
 
-    /// <summary>Everybody that it has heard of, itself included.</summary>
+    /// <summary>All known nodes, including this one.</summary>
     public IReadOnlyCollection<GatheredNode> Nodes => _nodes.Values;
 
-    /// <summary>Whom to tell now what is known, and to ask: those that are to be met, and of the others one after the other.</summary>
+    /// <summary>The nodes to gossip with now: those still to be met, and the next known nodes in rotation.</summary>
     public IReadOnlyList<ShardNode> TakeTurn(long now)
     {
         if (now < _askAt)
@@ -64,10 +61,10 @@ public sealed class Gathering
         return [.. turn, .. _toMeet];
     }
 
-    /// <summary>All that is known, for others; <see cref="Hear"/> reads it.</summary>
+    /// <summary>The state of all known nodes as text, which <see cref="Hear"/> reads.</summary>
     public string Tell() => _told ??= string.Join('\n', _nodes.Values);
 
-    /// <summary>Clients reach this node at another address than it thought. Who has met it knows it by the first one: then nothing changes.</summary>
+    /// <summary>Adopts the host at which clients reach this node. Refused once it has met other nodes, because they know it by its old address.</summary>
     public bool TryBeReachedAt(string host, long now)
     {
         if (!IsAlone || host == Own.Node.Host)
@@ -77,7 +74,7 @@ public sealed class Gathering
         return true;
     }
 
-    /// <summary>Gives this node slots; false: one of them has a master already.</summary>
+    /// <summary>Assigns slots to this node. Returns false if one of them already has a master.</summary>
     public bool TryClaim(IReadOnlyCollection<int> slots, long now, out int taken)
     {
         taken = slots.FirstOrDefault(slot => _nodes.Values.Any(node => Has(node, slot)), -1);
@@ -87,7 +84,7 @@ public sealed class Gathering
         return true;
     }
 
-    /// <summary>Takes slots from this node; false: one of them has no master.</summary>
+    /// <summary>Removes slots from this node. Returns false if it does not own one of them.</summary>
     public bool TryRelease(IReadOnlyCollection<int> slots, long now, out int free)
     {
         free = slots.FirstOrDefault(slot => !Has(Own, slot), -1);
@@ -97,10 +94,10 @@ public sealed class Gathering
         return true;
     }
 
-    /// <summary>This node is to replicate another one; empty: it is a master.</summary>
+    /// <summary>Sets the master that this node will replicate; an empty id makes it a master.</summary>
     public void Replicate(string masterId, long now) => Say(Own with { MasterId = masterId }, now);
 
-    /// <summary>Another node is to be met.</summary>
+    /// <summary>Adds a node to contact, as for CLUSTER MEET.</summary>
     public void Meet(ShardNode other, long now)
     {
         _changedAt = now;
@@ -108,7 +105,7 @@ public sealed class Gathering
             _toMeet.Add(other);
     }
 
-    /// <summary>Forgets everybody else, and what this node was given.</summary>
+    /// <summary>Forgets all other nodes, and this node's slots and master.</summary>
     public void Reset(long now)
     {
         _toMeet.Clear();
@@ -118,11 +115,11 @@ public sealed class Gathering
         Say(Own with { Slots = [], MasterId = "" }, now);
     }
 
-    /// <summary>What another node knows. Returns whether something of it is new.</summary>
-    /// <param name="text">Its <see cref="Tell"/>.</param>
-    /// <param name="from">Where it was asked, perhaps by another name than its own; null: it spoke by itself.</param>
+    /// <summary>Merges another node's gossip. Returns whether any of it was new.</summary>
+    /// <param name="text">The result of that node's <see cref="Tell"/>.</param>
+    /// <param name="from">The address at which the node was contacted, which may differ from its own; null if it contacted this node.</param>
     /// <param name="now">Unix milliseconds.</param>
-    /// <exception cref="FormatException">That is nothing that a node says.</exception>
+    /// <exception cref="FormatException">The text is malformed.</exception>
     public bool Hear(string text, ShardNode? from, long now)
     {
         var isNews = false;
@@ -144,7 +141,7 @@ public sealed class Gathering
         return isNews;
     }
 
-    /// <summary>A node that was met belongs to a cluster that exists: this one is to join it.</summary>
+    /// <summary>Records that a node that was met belongs to an existing cluster, which this node will join.</summary>
     public void Join(FoundedCluster cluster, long now)
     {
         if (Joined is null)
@@ -152,8 +149,8 @@ public sealed class Gathering
         Joined = cluster;
     }
 
-    /// <summary>The cluster, if it can begin and this node is the one that says so: the master of the first slot.</summary>
-    /// <param name="secret">What only its nodes are to know.</param>
+    /// <summary>Creates the cluster if it is ready to start and this node is the master of slot 0; otherwise returns null.</summary>
+    /// <param name="secret">The cluster's secret.</param>
     /// <param name="now">Unix milliseconds.</param>
     public FoundedCluster? Found(string secret, long now)
     {
@@ -165,27 +162,27 @@ public sealed class Gathering
         return isWhole ? FoundedCluster.Of([.. masters.Select(master => (master, Replicas(master)))], secret) : null;
     }
 
-    /// <summary>Whether this node may begin in the cluster that it has <see cref="Joined"/>: at once if that was made with it, else when nobody changes its part any more.</summary>
+    /// <summary>Whether this node may start in the <see cref="Joined"/> cluster: at once if it is an initial member, otherwise after a period without changes.</summary>
     public bool MayBegin(long now) => Joined is { } cluster && (now - _changedAt >= QuietMs || cluster.Shards.Any(IsIn));
 
-    /// <summary>The place that this node takes there: the one that it had from the beginning, the shard of the master that it is to replicate, or a new one of its own.</summary>
+    /// <summary>This node's shard in the joined cluster: its initial shard, the shard of the master that it will replicate, or a new shard of its own.</summary>
     public FoundedShard PlaceInJoined()
     {
         if (Joined?.Shards.FirstOrDefault(IsIn) is { } first)
             return first;
 
-        // A name is never used twice, and others may join at this moment.
+        // The name must be unique: shard names are never reused, and other nodes may be joining at the same time.
         if (!_nodes.TryGetValue(Own.MasterId, out var master) || master.ShardName.Length == 0)
             return new FoundedShard(string.Create(CultureInfo.InvariantCulture, $"shard-{Own.Node.Port}-{Own.Stamp / 1000}"), [], [Own.Node]);
         return new FoundedShard(master.ShardName, master.Slots, [master.Node, .. Replicas(master).Select(replica => replica.Node).Where(node => node.Id != Own.Node.Id), Own.Node]);
     }
 
-    /// <summary>As clients of a cluster are told of it.</summary>
+    /// <summary>The current state as a cluster view, for clients.</summary>
     public ClusterView View()
     {
         var shards = Masters().Select((master, index) => (Name: $"shard{index + 1}", Master: master)).ToList();
 
-        // Two may have been given the same slot before they met.
+        // Two nodes may have been given the same slot before they met.
         var taken = new bool[KeySlot.Count];
         var map = SlotMap.Of(1, [.. shards.Select(shard => (shard.Name, Spans(Slots(shard.Master).Where(slot => !taken[slot] && (taken[slot] = true)))))]);
         return new ClusterView(map, [.. shards.Select(shard => new Shard(shard.Name, 0, shard.Master.Node, [.. Replicas(shard.Master).Select(replica => replica.Node)]))]);
@@ -213,7 +210,7 @@ public sealed class Gathering
         return ranges;
     }
 
-    /// <summary>In the order of their slots; those without come last.</summary>
+    /// <summary>The masters in slot order; those without slots come last.</summary>
     private IEnumerable<GatheredNode> Masters() =>
         _nodes.Values.Where(node => node.MasterId.Length == 0 || !_nodes.ContainsKey(node.MasterId)).OrderBy(node => node.Slots.Count == 0 ? KeySlot.Count : node.Slots[0].First);
 

@@ -33,7 +33,7 @@ public static class KeySlot
     {
         var crc = 0;
 
-        // Slicing by four: these look-ups do not wait for each other.
+        // Slicing-by-4: these table look-ups are independent of each other.
         for (; bytes.Length >= Slices; bytes = bytes[Slices..])
             crc = Table[768 + (byte)((crc >> 8) ^ bytes[0])] ^ Table[512 + (byte)(crc ^ bytes[1])] ^ Table[256 + bytes[2]] ^ Table[bytes[3]];
         foreach (var value in bytes)

@@ -1,15 +1,15 @@
 namespace AkkaKv.Slots;
 
-/// <summary>What a shard's load consists of; the three make 1.</summary>
-/// <param name="Slots">So much of it is the number of its slots.</param>
-/// <param name="Bytes">So much the memory of its keys.</param>
-/// <param name="Commands">So much the commands that it executes.</param>
+/// <summary>The weights of the three components of a shard's load; they sum to 1.</summary>
+/// <param name="Slots">The weight of the number of slots.</param>
+/// <param name="Bytes">The weight of the keys' memory.</param>
+/// <param name="Commands">The weight of the command rate.</param>
 public sealed record LoadWeights(double Slots, double Bytes, double Commands)
 {
-    /// <summary>What each of a shard's slots is of that load.</summary>
-    /// <param name="owned">Its slots.</param>
+    /// <summary>Returns a function that gives each slot's fraction of the shard's load.</summary>
+    /// <param name="owned">The shard's slots.</param>
     /// <param name="bytes">The memory of each slot's keys.</param>
-    /// <param name="commands">The commands for each slot, over any time.</param>
+    /// <param name="commands">The number of commands for each slot, over any one period.</param>
     public Func<int, double> OfSlots(IReadOnlyList<int> owned, long[] bytes, long[] commands)
     {
         var (allBytes, allCommands) = (Math.Max(1, owned.Sum(slot => bytes[slot])), Math.Max(1, owned.Sum(slot => commands[slot])));

@@ -1,14 +1,14 @@
 namespace AkkaKv.Slots;
 
-/// <summary>What a shard has to do.</summary>
+/// <summary>A shard's memory use and command rate.</summary>
 /// <param name="ShardName">The shard.</param>
-/// <param name="Bytes">Memory of its keys.</param>
-/// <param name="CommandsPerSecond">Commands that its master executes.</param>
+/// <param name="Bytes">The memory of the shard's keys.</param>
+/// <param name="CommandsPerSecond">The rate of commands that its master executes.</param>
 public sealed record ShardLoad(string ShardName, long Bytes, long CommandsPerSecond)
 {
-    /// <summary>The shard is to have no slots any more.</summary>
+    /// <summary>Whether the shard is to be drained of all its slots.</summary>
     public bool Leaves { get; init; }
 
-    /// <summary>It was asked for a part of its load, and has found no slots that would help: nearly all of that is one slot's.</summary>
+    /// <summary>Whether the shard was asked to shed load and found no suitable slots, because one slot has nearly all of it.</summary>
     public bool IsIndivisible { get; init; }
 }

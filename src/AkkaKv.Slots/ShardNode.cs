@@ -5,9 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Slots;
 
-/// <summary>A data node of a cluster, as clients of the cluster are told of it.</summary>
-/// <param name="Address">Where it is reached.</param>
-/// <param name="IsDown">The sentinels do not hear it.</param>
+/// <summary>A data node of a cluster, as it is reported to clients.</summary>
+/// <param name="Address">The node's address.</param>
+/// <param name="IsDown">Whether the sentinels see the node as down.</param>
 public sealed record ShardNode(HostPort Address, bool IsDown = false)
 {
     /// <summary>A node that is not down, from the parts of its address.</summary>
@@ -22,13 +22,10 @@ public sealed record ShardNode(HostPort Address, bool IsDown = false)
     /// <summary>The port of <see cref="Address"/>.</summary>
     public int Port => Address.Port;
 
-    /// <summary>
-    /// 40 hexadecimal digits, as Redis Cluster names its nodes. They follow from the address, by which the sentinels know a node, too: so every node knows the ids of all others without
-    /// being told, and a node that is started again keeps its own.
-    /// </summary>
+    /// <summary>The node id: 40 hexadecimal digits, as in Redis Cluster. It is derived from the address, by which the sentinels also identify a node. So every node can compute the ids of all others, and a restarted node keeps its id.</summary>
     public string Id { get; } = IdOf(string.Create(CultureInfo.InvariantCulture, $"{Address.Host}:{Address.Port}"));
 
-    /// <summary>An id that follows from a name.</summary>
+    /// <summary>Derives an id from a name.</summary>
     internal static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..40];
 
     /// <inheritdoc/>

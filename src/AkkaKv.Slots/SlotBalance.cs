@@ -1,31 +1,28 @@
 namespace AkkaKv.Slots;
 
-/// <summary>A part of what a shard has is to go to another one.</summary>
-/// <param name="From">The shard that has too much.</param>
-/// <param name="To">The shard that has too little.</param>
-/// <param name="Fraction">How much of its own the first one is to give away, above 0; 1: everything.</param>
+/// <summary>A fraction of one shard's slots or load that is to move to another shard.</summary>
+/// <param name="From">The overloaded source shard.</param>
+/// <param name="To">The underloaded target shard.</param>
+/// <param name="Fraction">The fraction of the source to move, above 0; 1 means everything.</param>
 public sealed record ShareToMove(string From, string To, double Fraction)
 {
-    /// <summary>Of what that is a part; null: of its slots, whatever they hold.</summary>
+    /// <summary>The weights of the load that the fraction refers to; null if it refers to the number of slots.</summary>
     public LoadWeights? Weights { get; init; }
 }
 
-/// <summary>
-/// What to move so that a cluster arranges itself: everything from shards that leave, a share to shards that are new, and then as much as makes memory and commands even, where there is so much of them
-/// that it is worth a move. How many slots a shard has is the operator's matter otherwise, and one that was emptied stays so.
-/// </summary>
+/// <summary>Plans the moves that rebalance a cluster: all slots from leaving shards, a share to new shards, and then enough to even out memory and commands, if the load is high enough to be worth a move. Otherwise slot counts are left to the operator, and an emptied shard stays empty.</summary>
 public static class SlotBalance
 {
-    /// <summary>So much more than the average a shard may have. What is moved brings it down to the average, so that a small change does not begin another move.</summary>
+    /// <summary>The fraction by which a shard may exceed the average. A move brings it down to the average, so that a small change does not trigger another move.</summary>
     public const double Tolerance = 0.25;
 
     private const long BytesMin = 256L * 1024 * 1024;
     private const long CommandsPerSecondMin = 20_000;
 
-    /// <summary>The next thing to move; null: nothing is, or something moves already.</summary>
-    /// <param name="map">Which shard has which slots.</param>
-    /// <param name="loads">All shards that can have slots.</param>
-    /// <param name="newcomers">Those that have not had their share yet.</param>
+    /// <summary>The next share to move; null if there is none, or a move is already running.</summary>
+    /// <param name="map">The slot map.</param>
+    /// <param name="loads">The loads of all shards that can have slots.</param>
+    /// <param name="newcomers">The shards that have not received their share yet.</param>
     public static ShareToMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
     {
         var staying = loads.Where(load => !load.Leaves).ToList();
@@ -41,11 +38,11 @@ public static class SlotBalance
         return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers) : null;
     }
 
-    /// <summary>Whether a newcomer has had its share.</summary>
+    /// <summary>Whether a new shard has received its share of the slots.</summary>
     public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
-    /// <summary>To whoever has least, but no more than about the average, unless all have about that. No small rest is left: a shard that comes back meanwhile would keep no more.</summary>
+    /// <summary>Moves slots to the shard with the fewest, filling it to about the average unless all are near it. No small remainder is left, because a shard that returns meanwhile would keep only that.</summary>
     private static ShareToMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {
         var least = staying.MinBy(load => SlotsOf(map, load))!;
@@ -63,14 +60,14 @@ public static class SlotBalance
         var least = candidates.MinBy(shard => shard.Share);
         var isUneven = least.Share < average * (1 - Tolerance) || (newcomers.Count == 0 && most.Share > average * (1 + Tolerance));
 
-        // Neither may be on the other side of the average afterwards.
+        // Neither shard may end up on the other side of the average.
         var amount = Math.Min(most.Share - average, average - least.Share);
         return isUneven && amount > 0 ? new ShareToMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights } : null;
     }
 
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);
 
-    /// <summary>How much of all that the cluster has and does is a shard's, from 0 to 1, and what that consists of.</summary>
+    /// <summary>A shard's fraction of the cluster's total load, from 0 to 1, and the weights of its components.</summary>
     private static (ShardLoad Load, double Share, LoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
         var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);

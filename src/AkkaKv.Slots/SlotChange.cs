@@ -1,25 +1,25 @@
 namespace AkkaKv.Slots;
 
-/// <summary>What is to become of a <see cref="SlotMove"/>.</summary>
+/// <summary>The kind of change to a <see cref="SlotMove"/> in the slot map.</summary>
 public enum SlotChangeKind
 {
-    /// <summary>It begins.</summary>
+    /// <summary>The move begins.</summary>
     Begin,
 
-    /// <summary>The other shard has all keys: the slots are its own from now on.</summary>
+    /// <summary>The target has all keys, and owns the slots from now on.</summary>
     Complete,
 
-    /// <summary>It ends without effect.</summary>
+    /// <summary>The move ends without effect.</summary>
     Cancel,
 }
 
-/// <summary>A change of the slot map that a data node asks the sentinels for. It holds for one version of the map only, so it happens once or never.</summary>
+/// <summary>A change of the slot map that a data node requests from the sentinels. It applies to only one version of the map, so it happens at most once.</summary>
 /// <param name="Version">The version of the map that it changes.</param>
-/// <param name="Kind">What happens.</param>
-/// <param name="Move">To which move.</param>
+/// <param name="Kind">The kind of change.</param>
+/// <param name="Move">The move that it applies to.</param>
 public sealed record SlotChange(long Version, SlotChangeKind Kind, SlotMove Move)
 {
-    /// <summary>The next map; null: this change is not possible there, or not any more.</summary>
+    /// <summary>The next map; null if the change does not apply to this map.</summary>
     public SlotMap? ApplyTo(SlotMap map) => map.Version != Version ? null : Kind switch
     {
         SlotChangeKind.Begin => map.Begin(Move),

@@ -1,22 +1,22 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Which slots a shard gives away when it is asked for a part of what it has: the last ones, so that the map keeps few ranges.</summary>
+/// <summary>Picks the slots that a shard moves away when it must shed a fraction of its load. It takes the highest slots, so that the map keeps few ranges.</summary>
 public static class SlotChoice
 {
-    /// <summary>So many times what was asked for may go. With twice as much the other shard would only be the one that has too much, and give it back.</summary>
+    /// <summary>The most that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the slots back.</summary>
     private const double ExcessMax = 1.25;
 
-    /// <summary>For less of a shard's load nothing is moved, unless little was asked for.</summary>
+    /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>
     private const double GainMin = 0.05;
 
-    /// <summary>Slots that are that part at least. One slot stays, unless everything is to go.</summary>
-    /// <param name="owned">The shard's slots, in their order.</param>
-    /// <param name="partOf">What a slot is of the whole, which is 1.</param>
-    /// <param name="fraction">What is asked for.</param>
+    /// <summary>Picks slots that hold at least the requested fraction. One slot stays, unless everything is to move.</summary>
+    /// <param name="owned">The shard's slots, in ascending order.</param>
+    /// <param name="partOf">Gives a slot's fraction of the shard's total.</param>
+    /// <param name="fraction">The requested fraction.</param>
     public static IReadOnlyList<SlotRange> AtLeast(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction) =>
         fraction >= 1 ? Join(owned) : Join(Take(owned, partOf, fraction, double.PositiveInfinity));
 
-    /// <summary>Slots that are about that part, without those that are too much by themselves, as that of a key which everybody wants. Empty where the others are not worth a move.</summary>
+    /// <summary>Picks slots that hold about the requested fraction, skipping any that alone hold too much, such as the slot of a hot key. Empty if the rest are not worth a move.</summary>
     /// <inheritdoc cref="AtLeast"/>
     public static IReadOnlyList<SlotRange> About(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction)
     {

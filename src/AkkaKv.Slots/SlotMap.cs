@@ -1,33 +1,31 @@
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// Which shard has which hash slot. A map never changes: whoever changes something makes the map of the next version, and the sentinels agree on one for each version.
-/// </summary>
+/// <summary>Maps each hash slot to its shard. Immutable: each change creates the next version, and the sentinels agree on one map per version.</summary>
 public sealed class SlotMap : IEquatable<SlotMap>
 {
     /// <summary>The most shards that a map can have.</summary>
     public const int ShardsMax = 4096;
 
-    /// <summary>So many places are given before one is used again.</summary>
+    /// <summary>The number of shard indexes handed out before any is reused.</summary>
     private const int PlacesKept = 1024;
 
     private const ushort Nobody = ushort.MaxValue;
 
     private readonly ushort[] _owners;
 
-    /// <summary>All slots that have a shard, in ascending order. Maps are made, sent and read while requests wait for a move, so none of that goes slot by slot.</summary>
+    /// <summary>All assigned slots, in ascending order. Maps are built, sent and read while a move holds requests, so none of that iterates over single slots.</summary>
     private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
     private Dictionary<string, int>? _places;
 
-    /// <summary>Found when they are asked for: a map never changes.</summary>
+    /// <summary>Computed on demand and cached, since a map is immutable.</summary>
     private IReadOnlyList<SlotRange>?[]? _ranges;
 
     private SlotMap(long version, IReadOnlyList<string> shards, ushort[] owners, SlotSpan[] spans, IReadOnlyList<SlotMove> moves) =>
         (Version, Shards, _owners, _spans, Moves) = (version, shards, owners, spans, moves);
 
-    /// <summary>Larger than that of all maps before it; the first one has 1.</summary>
+    /// <summary>The map's version, which starts at 1 and grows with each change.</summary>
     public long Version { get; }
 
     /// <summary>The names of the shards, in the order in which they were declared or added.</summary>
@@ -36,7 +34,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>The moves that are under way. No slot is in two of them.</summary>
     public IReadOnlyList<SlotMove> Moves { get; }
 
-    /// <summary>How many slots belong to a shard.</summary>
+    /// <summary>The number of slots that are assigned to any shard.</summary>
     public int AssignedCount => _spans.Sum(span => span.Range.Count);
 
     /// <summary>The first map of a cluster: every shard has about the same number of slots, in one range.</summary>
@@ -49,7 +47,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var first = 0;
         for (var shard = 0; shard < shards.Count; shard++)
         {
-            // As redis-cli --cluster create divides them.
+            // Divide the slots as redis-cli --cluster create does.
             var end = (int)Math.Round((shard + 1) * (double)KeySlot.Count / shards.Count, MidpointRounding.AwayFromZero);
             owners.AsSpan(first..end).Fill((ushort)shard);
             spans[shard] = new SlotSpan(new SlotRange(first, end - 1), 1);
@@ -60,10 +58,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     }
 
     /// <summary>A map from its parts, as it was stored or sent.</summary>
-    /// <param name="version">Its version.</param>
-    /// <param name="shards">Every shard with its slots; none of them may be in two places.</param>
+    /// <param name="version">The map's version.</param>
+    /// <param name="shards">Every shard with its slots; no shard or slot may appear twice.</param>
     /// <param name="moves">The moves that are under way; null: none.</param>
-    /// <exception cref="FormatException">That is no map.</exception>
+    /// <exception cref="FormatException">The parts do not form a valid map.</exception>
     public static SlotMap Of(long version, IReadOnlyList<(string Shard, IReadOnlyList<SlotSpan> Slots)> shards, IReadOnlyList<SlotMove>? moves = null)
     {
         if (version < 1 || shards.Count is 0 or > ShardsMax || shards.Select(shard => shard.Shard).Distinct(StringComparer.Ordinal).Count() < shards.Count)
@@ -86,10 +84,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return map;
     }
 
-    /// <summary>Whether a shard, by its place in <see cref="Shards"/>, has slots or is about to get its first ones.</summary>
+    /// <summary>Whether the shard at this index in <see cref="Shards"/> has slots or is about to get its first ones.</summary>
     public bool IsInUse(int shard) => HasSlots(shard) || Moves.Any(move => move.To == Shards[shard]);
 
-    /// <summary>Whether a shard, by its place in <see cref="Shards"/>, has slots. One that was emptied keeps its place, and may be gone.</summary>
+    /// <summary>Whether the shard at this index in <see cref="Shards"/> has slots. An emptied shard keeps its index, even if it no longer exists.</summary>
     public bool HasSlots(int shard)
     {
         if (_hasSlots is null)
@@ -103,19 +101,19 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return _hasSlots[shard];
     }
 
-    /// <summary>The place of a slot's shard in <see cref="Shards"/>; -1: no shard has the slot.</summary>
+    /// <summary>The index of a slot's shard in <see cref="Shards"/>; -1 if the slot is unassigned.</summary>
     public int IndexOfOwner(int slot) => _owners[slot] == Nobody ? -1 : _owners[slot];
 
-    /// <summary>The place of a shard in <see cref="Shards"/>; -1: it is none of them.</summary>
+    /// <summary>The index of a shard in <see cref="Shards"/>; -1 if it is not listed.</summary>
     public int IndexOf(string shard) => (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
 
-    /// <summary>The shard that has a slot; null: none has.</summary>
+    /// <summary>The shard that owns a slot; null if it is unassigned.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
 
     /// <summary>The version that gave a slot to its shard.</summary>
     public long SinceOf(int slot) => SpanOf(slot).Since;
 
-    /// <summary>Whether the shard that had a slot before has given it away itself: then nobody there serves it any more, and what it still has of it is out of date.</summary>
+    /// <summary>Whether the slot's previous shard handed it over itself. If so, that shard no longer serves it, and any keys left there are stale.</summary>
     public bool IsHandedOver(int slot) => SpanOf(slot).IsHandedOver;
 
     /// <summary>The move that a slot is in; null: none.</summary>
@@ -139,17 +137,17 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return _ranges[index] ??= SlotRange.Join(SpansOf(shard).Select(span => span.Range));
     }
 
-    /// <summary>The same with the versions that have brought them.</summary>
+    /// <summary>The slots of a shard, with the versions that assigned them.</summary>
     public IReadOnlyList<SlotSpan> SpansOf(string shard)
     {
         var index = IndexOf(shard);
         return Array.FindAll(_spans, span => _owners[span.Range.First] == index);
     }
 
-    /// <summary>The next map, in which a move begins; null: it cannot. A shard that gets its first slots joins by that.</summary>
+    /// <summary>The next map, in which a move begins; null if the move is not possible. A new target shard is added to the map.</summary>
     public SlotMap? Begin(SlotMove move) => With(move)?.Next();
 
-    /// <summary>The next map, in which the slots of a move belong to the shard that gets them; null: there is no such move.</summary>
+    /// <summary>The next map, in which the move's slots belong to its target; null if there is no such move.</summary>
     public SlotMap? Complete(string moveId) =>
         Moves.FirstOrDefault(move => move.Id == moveId) is { } move ? Assign(move.Slots, move.To, isHandedOver: true) : null;
 
@@ -157,15 +155,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public SlotMap? Cancel(string moveId) =>
         Moves.Any(move => move.Id == moveId) ? new SlotMap(Version + 1, Shards, _owners, _spans, [.. Moves.Where(move => move.Id != moveId)]) : null;
 
-    /// <summary>
-    /// The next map: the same, but these slots belong to <paramref name="shard"/>, which joins if it is new. Their keys are no matter of the map: where there may be some, a <see cref="SlotMove"/>
-    /// takes them along.
-    /// </summary>
+    /// <summary>The next map, in which these slots belong to <paramref name="shard"/>, which is added if it is new. This moves no keys: slots that may hold keys need a <see cref="SlotMove"/>.</summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>
-    /// Whether this map can be <paramref name="earlier"/> or one of its successors: slots that it says were assigned by that map's version are assigned the same way there.
-    /// </summary>
+    /// <summary>Whether this map can be <paramref name="earlier"/> or one of its successors: every slot that it dates from that version or before has the same assignment in both maps.</summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
         || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last && earlier.OwnerOf(span.Range.First) == OwnerOf(span.Range.First)));
@@ -186,7 +179,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private SlotMap Next() => new(Version + 1, Shards, _owners, _spans, Moves);
 
-    /// <summary>The same map with one more move; null: the slots are not the shard's, or on their way already.</summary>
+    /// <summary>A copy with one more move; null if the source does not own the slots, or they are already moving.</summary>
     private SlotMap? With(SlotMove move)
     {
         var from = IndexOf(move.From);
@@ -205,9 +198,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return new SlotMap(Version, With(move.To), _owners, _spans, [.. Moves, move]);
     }
 
-    /// <summary>
-    /// The shards with one more. Whoever talks to a shard knows it by its place, so those that were emptied keep theirs, until there are very many: then a new one gets the place of one that is gone.
-    /// </summary>
+    /// <summary>The shard list with this shard added. Other components refer to shards by index, so emptied shards keep theirs. Only when the list is very long does a new shard reuse the index of an unused one.</summary>
     private List<string> With(string shard)
     {
         var shards = Shards.ToList();
@@ -232,7 +223,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
             owners.AsSpan(range.First, range.Count).Fill(index);
         var kept = _spans.SelectMany(span => span.Range.Without(given).Select(range => span with { Range = range }));
 
-        // A move of slots that are somebody else's now has no object any more.
+        // Drop the moves whose slots have just been reassigned.
         return new SlotMap(
             next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners), [.. Moves.Where(move => !move.HasAnyOf(slots))]);
     }
@@ -253,7 +244,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return default;
     }
 
-    /// <summary>In ascending order, and as few as there can be, so that equal maps have equal ones.</summary>
+    /// <summary>Sorts and merges spans, so that equal maps have equal spans.</summary>
     private static SlotSpan[] Join(IEnumerable<SlotSpan> spans, ushort[] owners)
     {
         var joined = new List<SlotSpan>();

@@ -1,16 +1,13 @@
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// Slots on their way from one shard to another, as the slot map has it from the beginning of the move to its end. The master that moves them is the only one that may bring the move to
-/// its end, for it alone knows whether the other shard has every key; a master that takes its place first ends the move without effect, and serves the slots only then.
-/// </summary>
-/// <param name="Id">40 hexadecimal digits, drawn by the master that moves the slots.</param>
-/// <param name="From">The shard that has them.</param>
-/// <param name="To">The shard that gets them.</param>
+/// <summary>A move of slots between two shards, recorded in the slot map while it runs. Only the master that started it may complete it, because only that master knows whether the target has every key. A successor first cancels the move, and serves the slots only after that.</summary>
+/// <param name="Id">40 random hexadecimal digits, chosen by the source's master.</param>
+/// <param name="From">The source shard.</param>
+/// <param name="To">The target shard.</param>
 /// <param name="Slots">The slots, in ascending order.</param>
 public sealed record SlotMove(string Id, string From, string To, IReadOnlyList<SlotRange> Slots)
 {
-    /// <summary>Whether a slot is one of them.</summary>
+    /// <summary>Whether the move includes a slot.</summary>
     public bool Has(int slot)
     {
         foreach (var (first, last) in Slots)
@@ -22,7 +19,7 @@ public sealed record SlotMove(string Id, string From, string To, IReadOnlyList<S
         return false;
     }
 
-    /// <summary>Whether one of these slots is among them.</summary>
+    /// <summary>Whether the move includes any of these slots.</summary>
     public bool HasAnyOf(IReadOnlyList<SlotRange> slots) => Slots.Any(mine => slots.Any(other => other.First <= mine.Last && mine.First <= other.Last));
 
     /// <inheritdoc/>

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>Slots that follow each other, both ends included.</summary>
+/// <summary>A range of consecutive slots, both ends included.</summary>
 public readonly record struct SlotRange(int First, int Last)
 {
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of slots.</summary>
     public int Count => Last - First + 1;
 
     /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">That is no range.</exception>
+    /// <exception cref="FormatException">The text is not a range.</exception>
     public static SlotRange Parse(string text)
     {
         var parts = text.Split('-', 2);
@@ -17,7 +17,7 @@ public readonly record struct SlotRange(int First, int Last)
         return new SlotRange(first, parts.Length == 1 ? first : int.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Reads what a user has typed; false unless these are slots, the smaller one first.</summary>
+    /// <summary>Parses user input; false unless it is a range of valid slots, the smaller one first.</summary>
     public static bool TryParse(string text, out SlotRange range)
     {
         try
@@ -32,7 +32,7 @@ public readonly record struct SlotRange(int First, int Last)
         }
     }
 
-    /// <summary>The same slots in ascending order, with as few ranges as there can be.</summary>
+    /// <summary>Sorts ranges, and merges those that touch or overlap.</summary>
     public static List<SlotRange> Join(IEnumerable<SlotRange> ranges)
     {
         var joined = new List<SlotRange>();
@@ -47,7 +47,7 @@ public readonly record struct SlotRange(int First, int Last)
         return joined;
     }
 
-    /// <summary>What is left of it without some others, which are in ascending order.</summary>
+    /// <summary>The parts of this range that are not in <paramref name="others"/>, which must be in ascending order.</summary>
     public IEnumerable<SlotRange> Without(IReadOnlyList<SlotRange> others)
     {
         var first = First;

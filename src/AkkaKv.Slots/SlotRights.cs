@@ -1,19 +1,16 @@
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// Which slots a shard's master may serve at a moment, so that no two masters ever serve the same one. It serves by no older map than the newest that its lease names, and a slot that it has
-/// only just been given it serves when the lease of whoever had it, and may not have heard of that, is over.
-/// </summary>
+/// <summary>Decides which slots a shard's master may serve, so that no two masters ever serve the same slot. The master's map must be at least as new as the version that its lease names. It serves a newly assigned slot only after the lease of the previous owner, which may not know of the change, has expired.</summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 /// <param name="shardName">The shard.</param>
-/// <param name="leaseMaxMs">No lease lasts longer.</param>
+/// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotRights(string shardName, long leaseMaxMs)
 {
-    /// <summary>What has come with later versions than these may be another's still: a version, and until when it counts.</summary>
+    /// <summary>Slots assigned after one of these versions may still be served by their previous owner, until the time given with it.</summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
 
-    /// <summary>The newest map that is known; null: none is.</summary>
+    /// <summary>The newest known map; null if there is none.</summary>
     public SlotMap? Map { get; private set; }
 
     /// <summary>Takes a newer map.</summary>
@@ -22,7 +19,7 @@ public sealed class SlotRights(string shardName, long leaseMaxMs)
         if (map.Version <= (Map?.Version ?? 0))
             return;
 
-        // A slot of the first version was never another's; and who has started again knows nothing of what it had.
+        // Slots of the first version had no previous owner. A restarted node does not know which slots it had, so it waits for all later ones.
         if (map.Version > 1)
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));
         (Map, _index) = (map, map.IndexOf(shardName));
@@ -34,15 +31,13 @@ public sealed class SlotRights(string shardName, long leaseMaxMs)
     /// <summary>The <see cref="SlotMove.Id"/> of the move that this master has begun; null: none.</summary>
     public string? OwnMove { get; set; }
 
-    /// <summary>
-    /// Whether the slot is the shard's and a former master has begun to move it: nobody here knows how far it came, so the move has to end before the slot is served.
-    /// </summary>
+    /// <summary>Whether the shard owns the slot and a former master began to move it. How far that move got is unknown, so it must end before the slot is served.</summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 
-    /// <summary>False: no slot <see cref="IsAwaited"/>, whatever the time is.</summary>
+    /// <summary>A quick check: if false, <see cref="IsAwaited"/> is false for every slot at any time.</summary>
     public bool MayAwaitAny => _known.Count > 0;
 
-    /// <summary>Whether the slot is the shard's, and may not be served yet. One that was handed over nobody else serves.</summary>
+    /// <summary>Whether the shard owns the slot but may not serve it yet. A slot that was handed over needs no wait, because no other master serves it.</summary>
     public bool IsAwaited(int slot, long now)
     {
         while (_known.TryPeek(out var oldest) && now >= oldest.Until)

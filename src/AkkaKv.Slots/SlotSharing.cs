@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace AkkaKv.Slots;
 
-/// <summary>When what <see cref="SlotBalance"/> finds is to be moved: seldom, and not for a load that will be another one soon.</summary>
-/// <param name="isEmptied">Whether a shard gives its slots away at a time, because its nodes are told to stop.</param>
+/// <summary>Decides when the moves that <see cref="SlotBalance"/> plans are started: rarely, and not for a short-lived imbalance.</summary>
+/// <param name="isEmptied">Whether a shard is being drained at a given time, because its nodes are stopping.</param>
 /// <param name="isWatched">Whether a shard's master is watched.</param>
-/// <param name="canServe">Whether a shard has the nodes to serve slots at a time.</param>
+/// <param name="canServe">Whether a shard has enough nodes to serve slots at a given time.</param>
 public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> canServe)
 {
-    /// <summary>A load that was told longer ago is no longer known.</summary>
+    /// <summary>A load report older than this is ignored.</summary>
     private const long LoadAgeMaxMs = 15_000;
 
-    /// <summary>After a move, and when a shard is new, things are left as they are for a while.</summary>
+    /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
     private const long RestMs = 5_000;
 
-    /// <summary>So long a shard has to have more to do than others before something moves: nobody wants slots to move because data are being loaded.</summary>
+    /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
     private const long UnevenMs = 60_000;
 
-    /// <summary>A plan looks at all shards. While they are even, only about this many plans are made in the time in which each reports once.</summary>
+    /// <summary>Planning examines all shards, so while they are balanced only about this many plans are made per round of load reports.</summary>
     private const int PlansPerRound = 8;
 
     private readonly Dictionary<string, (ShardLoad Load, long At)> _loads = new(StringComparer.Ordinal);
@@ -27,13 +27,13 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
     private long _restsUntil;
     private long? _unevenSince;
 
-    /// <summary>Whether anything moves by itself; who leaves gives his slots away in any case.</summary>
+    /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>Shards that keep what they have and get nothing. Who leaves gives his slots away in any case.</summary>
+    /// <summary>Shards that neither give nor receive slots. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
-    /// <summary>A master tells its load. Returns what is to be moved now; null: nothing.</summary>
+    /// <summary>Records a master's load report. Returns the share to move now, or null.</summary>
     public ShareToMove? Hear(ShardLoad load, ClusterView view, long now)
     {
         _loads[load.ShardName] = (load, now);
@@ -52,14 +52,14 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
         _withoutShare.RemoveWhere(name => SlotBalance.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
-            // Few slots are a share, too, if they have enough to do.
+            // A new shard with few slots also has its share if those slots carry enough load.
             if (map.Moves.Count == 0 && KnowsAll(view, known))
                 _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));
             _unevenSince = null;
             return null;
         }
 
-        // Who leaves cannot wait.
+        // A leaving shard is drained without delay.
         _unevenSince ??= now;
         if (!IsLeaving(share, known) && (!IsOn || now < _restsUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
             return null;
@@ -67,7 +67,7 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
         return share;
     }
 
-    /// <summary>What moves, and what is to move next, in words for an operator.</summary>
+    /// <summary>Describes the running and planned moves for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {
         if (view is not { IsComplete: true, Map: { } map })
@@ -98,7 +98,7 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
             .Select(told => told.Load with { Leaves = told.Load.Leaves || isEmptied(told.Load.ShardName, now) }),
     ];
 
-    /// <summary>Who does not know everybody knows nothing about the average.</summary>
+    /// <summary>The average is meaningful only if the loads of all watched shards are known.</summary>
     private bool KnowsAll(ClusterView view, List<ShardLoad> known) => !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
 
     private ShareToMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Certificates;
 
-/// <summary>Keeps a <see cref="TlsContext"/> equal to its files, which are taken all together or not at all, and has their expiry checked. Safe from any thread.</summary>
+/// <summary>Reloads a <see cref="TlsContext"/> when its files change, all files or none, and checks the certificates for expiry. Safe from any thread.</summary>
 /// <param name="tls">The certificates in use.</param>
 /// <param name="passwords">The files of the keys' passwords.</param>
 /// <param name="watcher">Polls the files.</param>
@@ -22,17 +22,17 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     private IDisposable? _timer;
     private bool _isDisposed;
 
-    /// <summary>What the watcher's latest read was based on. Only its thread uses it.</summary>
+    /// <summary>The settings and CA directory listing that the watcher's latest read used. Only the watcher's thread accesses it.</summary>
     private (TlsSettings Settings, string[] Directory) _listed = (tls.Settings, []);
 
-    /// <summary>Begins to watch now, or when CONFIG SET names the first file.</summary>
+    /// <summary>Starts watching the files, now or when CONFIG SET names the first one.</summary>
     public void Start()
     {
         tls.SettingsChanged += Watch;
         Watch();
     }
 
-    /// <summary>Null while there are no certificates.</summary>
+    /// <summary>Reports the certificates' expiry and any reload problem; null while there are no certificates.</summary>
     public TlsReport? Describe() => _expiry.Describe(machine.Clock.UtcNow) is { Count: > 0 } certificates ? new TlsReport(certificates, _watch?.Problem) : null;
 
     /// <inheritdoc/>
@@ -103,7 +103,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     {
         log.Info("Reloaded the TLS certificates: {0}", string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
 
-        // It is not refused: the authorities may be only for clients, and one that was removed must lose its trust.
+        // Accept the certificate anyway: the authorities may be meant only for clients, and a removed authority must stop being trusted.
         if (trustedItself && !tls.TrustsOwnCertificate())
             log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. Add its authority or its intermediate certificates", tls.Settings.CertFile);
     }

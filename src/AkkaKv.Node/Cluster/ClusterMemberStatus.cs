@@ -3,21 +3,21 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>The stages of membership, named as in Akka.Cluster. A subscriber may miss any of them but the last.</summary>
 internal enum ClusterMemberStatus
 {
-    /// <summary>It has asked to join.</summary>
+    /// <summary>The node has asked to join.</summary>
     Joining,
 
-    /// <summary>It is a member.</summary>
+    /// <summary>The node is a member.</summary>
     Up,
 
-    /// <summary>It has asked to leave.</summary>
+    /// <summary>The node has asked to leave.</summary>
     Leaving,
 
-    /// <summary>All members know that it leaves.</summary>
+    /// <summary>All members know that the node is leaving.</summary>
     Exiting,
 
-    /// <summary>The other members have declared it dead.</summary>
+    /// <summary>The other members have declared the node dead.</summary>
     Down,
 
-    /// <summary>It is no longer a member.</summary>
+    /// <summary>The node is no longer a member.</summary>
     Removed,
 }

@@ -1,12 +1,12 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>Orders two clusters that have found each other. The nodes of the lower one join the higher one.</summary>
-/// <param name="SentinelCount">Its sentinels. They count first, because their side is the one that serves.</param>
-/// <param name="MemberCount">All of its members.</param>
+/// <summary>Ranks two clusters that have discovered each other. The nodes of the lower-ranked cluster join the other.</summary>
+/// <param name="SentinelCount">The number of sentinels. It is compared first, because the side with the sentinels is the one that serves clients.</param>
+/// <param name="MemberCount">The number of members.</param>
 /// <param name="FirstAddress">The lowest address of a member, which breaks a tie.</param>
 public sealed record ClusterRank(int SentinelCount, int MemberCount, string FirstAddress)
 {
-    /// <summary>Whether this cluster gives way to the other.</summary>
+    /// <summary>Whether this cluster ranks below the other, and so must join it.</summary>
     public bool IsBelow(ClusterRank other) =>
         SentinelCount != other.SentinelCount ? SentinelCount < other.SentinelCount
         : MemberCount != other.MemberCount ? MemberCount < other.MemberCount

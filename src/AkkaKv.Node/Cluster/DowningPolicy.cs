@@ -1,14 +1,11 @@
 namespace AkkaKv.Node.Cluster;
 
 /// <summary>Decides which members are removed: those that no node on this side of a partition reaches. A node never removes itself.</summary>
-/// <remarks>
-/// Membership decides nothing about data, so both sides of a partition may go on; <see cref="SeedWatch"/> unites them afterwards. The side with most sentinels acts first. By the time the other
-/// side acts its gossip is ignored, so a partition that heals at that moment cannot down the members that serve.
-/// </remarks>
-/// <param name="stableAfterMs">How long a member is cut off before the side with most sentinels removes it.</param>
+/// <remarks>Membership decides nothing about data, so both sides of a partition may keep running; <see cref="SeedWatch"/> merges them afterwards. The side with the majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members that serve clients.</remarks>
+/// <param name="stableAfterMs">How long a member must be unreachable before the side with the majority of sentinels removes it.</param>
 internal sealed class DowningPolicy(long stableAfterMs)
 {
-    /// <summary>A side without most sentinels waits this many times longer. It must act too, because the sentinels may be dead.</summary>
+    /// <summary>A side without a majority of sentinels waits this many times longer. It must act too, because the sentinels may be dead.</summary>
     private const int MinorityFactor = 4;
 
     private Dictionary<string, long> _cutOffForMs = [];
@@ -24,7 +21,7 @@ internal sealed class DowningPolicy(long stableAfterMs)
         return [.. _cutOffForMs.Where(member => member.Value >= waitMs).Select(member => member.Key)];
     }
 
-    /// <summary>Without sentinels all members count. Of two halves, the one with the first member has most.</summary>
+    /// <summary>Without sentinels, all members count. In an even split, the half with the first member wins.</summary>
     private static bool HasMostSentinels(IReadOnlyList<MemberView> members)
     {
         var counted = members.Any(member => member.IsSentinel) ? [.. members.Where(member => member.IsSentinel)] : members;
@@ -33,9 +30,9 @@ internal sealed class DowningPolicy(long stableAfterMs)
     }
 }
 
-/// <summary>What gossip says of one member.</summary>
-/// <param name="Address">Its address.</param>
-/// <param name="IsSentinel">Whether it has the sentinel role.</param>
-/// <param name="IsUnreachable">Whether at least one member misses its heartbeats.</param>
-/// <param name="IsReached">Whether some node on this side exchanges gossip with it all the same.</param>
+/// <summary>The state of one member according to gossip.</summary>
+/// <param name="Address">The member's address.</param>
+/// <param name="IsSentinel">Whether the member has the sentinel role.</param>
+/// <param name="IsUnreachable">Whether at least one node misses the member's heartbeats.</param>
+/// <param name="IsReached">Whether some node on this side still exchanges gossip with the member.</param>
 internal sealed record MemberView(string Address, bool IsSentinel, bool IsUnreachable, bool IsReached);

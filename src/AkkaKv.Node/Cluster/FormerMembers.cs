@@ -6,15 +6,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>
-/// The members that a seed node last knew, in a file in its directory. If all seed nodes are killed at once, these addresses lead them back into the cluster that kept running. Otherwise
-/// they would found a second one.
-/// </summary>
+/// <summary>A file in a seed node's directory that lists the members it last knew. If all seed nodes are killed at once, they use these addresses to rejoin the cluster that kept running, instead of forming a second one.</summary>
 /// <param name="disk">The disk.</param>
 /// <param name="directory">The node's directory.</param>
 internal sealed class FormerMembers(IDisk disk, string directory)
 {
-    /// <summary>Enough that one of them is likely still running, and few enough that a starting seed node can ask them all.</summary>
+    /// <summary>The most addresses stored: enough that one node is probably still running, and few enough that a starting seed node can try them all.</summary>
     private const int CountMax = 16;
 
     private readonly StateFile _file = new(disk, directory, "members");

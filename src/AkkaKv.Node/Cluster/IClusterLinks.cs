@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>How a core reaches the actors of other nodes. A node is identified by the address of its cluster port.</summary>
 internal interface IClusterLinks
 {
-    /// <summary>This node.</summary>
+    /// <summary>This node's cluster address.</summary>
     HostPort Self { get; }
 
     /// <summary>The configured seed nodes, which may include this one.</summary>
@@ -15,19 +15,19 @@ internal interface IClusterLinks
     /// <summary>The other members that have a role now.</summary>
     IEnumerable<HostPort> OthersWith(string role);
 
-    /// <summary>An actor of a node, by one of the <see cref="ActorNames"/>. Messages to it may be lost.</summary>
+    /// <summary>The mailbox of a node's actor, named by one of the <see cref="ActorNames"/>. Messages to it may be lost.</summary>
     IMailbox At(HostPort node, string actorName);
 }
 
-/// <summary>The actors that other nodes talk to.</summary>
+/// <summary>The names of the actors that other nodes send messages to.</summary>
 internal static class ActorNames
 {
-    /// <summary>Every node has it.</summary>
+    /// <summary>The membership actor, which every node has.</summary>
     public const string Node = "node";
 
-    /// <summary>A node with the sentinel role has it.</summary>
+    /// <summary>The sentinel actor, on nodes with the sentinel role.</summary>
     public const string Sentinel = "sentinel";
 
-    /// <summary>A data node has it if the sentinels assign its shard.</summary>
+    /// <summary>The shard assignment actor, on data nodes whose shard the sentinels assign.</summary>
     public const string Place = "place";
 }

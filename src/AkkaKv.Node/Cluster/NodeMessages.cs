@@ -4,182 +4,182 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>What the nodes of a cluster tell each other. A closed set: <see cref="NodeMessageSerializer"/> knows each by name.</summary>
+/// <summary>A message between the nodes of a cluster. The set is closed: <see cref="NodeMessageSerializer"/> lists every type.</summary>
 public abstract record NodeMessage;
 
-/// <summary>What a sentinel sends to members unasked. It can reach a process that has just taken over a member's address, before either has heard the other's cluster id.</summary>
+/// <summary>A message that a sentinel pushes to members. It can reach a process that has just taken over a member's address, before the two have exchanged cluster ids.</summary>
 public abstract record SentinelNews : NodeMessage
 {
-    /// <summary>The sender's, as in <see cref="ClusterIds"/>; empty in an answer to an announcement, and from earlier versions.</summary>
+    /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
     public string ClusterId { get; init; } = "";
 }
 
-/// <summary>Who a node is; told to the sentinels when they are seen, and ever again.</summary>
+/// <summary>A node's identity and roles. Sent to each sentinel when it is discovered, and periodically after that.</summary>
 /// <param name="Roles">The node's roles: <c>data</c>, <c>sentinel</c>, <c>gateway</c>.</param>
-/// <param name="Host">The address that clients and other nodes reach its RESP port under.</param>
+/// <param name="Host">The host at which clients and other nodes reach the node's RESP port.</param>
 /// <param name="Port">The RESP port: of the data node, the sentinel or the router.</param>
-/// <param name="Id">40 hexadecimal digits: the run id of a data node, the lasting id of a sentinel; empty for a router.</param>
+/// <param name="Id">40 hexadecimal digits: the run id of a data node or the persistent id of a sentinel; empty for a router.</param>
 /// <param name="MasterName">The name of the master that a data node belongs to.</param>
 public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host, int Port, string Id, string MasterName) : NodeMessage
 {
-    /// <summary>In a cluster with shards: what the node knows of it, as <see cref="ClusterView.Digest"/>, so that it is only told what it does not know. Null: there are no shards.</summary>
+    /// <summary>The <see cref="ClusterView.Digest"/> of the node's cluster view, so that sentinels send the view only when it differs. Null in a cluster without shards.</summary>
     public long? Knows { get; init; }
 
-    /// <summary>What the node says about its cluster; see <see cref="ClusterIds"/>. Routers and earlier versions say nothing.</summary>
+    /// <summary>The cluster id that the node claims; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>What a data node remembers of the slot map; null from other roles and from earlier versions.</summary>
+    /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
     public DataWitness? Witness { get; init; }
 
-    /// <summary>A data node that has just started asks another for <see cref="SettingsTold"/>. It asks this way because earlier versions pass over the field.</summary>
+    /// <summary>Set by a data node that has just started, to request <see cref="SettingsTold"/> from another. It is a field rather than a message because earlier versions ignore unknown fields.</summary>
     public bool AsksForSettings { get; init; }
 
-    /// <summary>Its <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
+    /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary><see cref="Witness"/>, where a data node of an earlier version counts as one that remembers nothing.</summary>
+    /// <summary><see cref="Witness"/>, with a data node of an earlier version treated as having recorded no slot map.</summary>
     internal DataWitness? Testimony => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataWitness(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
-/// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER that make what was set through routers.</param>
+/// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
 public sealed record SettingsTold(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
 /// <summary>A sentinel asks a data node for the slot map that it has announced. Earlier versions announce none, and are never asked.</summary>
 public sealed record SlotMapAsked : NodeMessage;
 
 /// <summary>A data node's answer to <see cref="SlotMapAsked"/>.</summary>
-/// <param name="Map">The newest map that it has seen.</param>
+/// <param name="Map">The newest map that the data node has seen.</param>
 public sealed record SlotMapRecalled(SlotMap Map) : NodeMessage;
 
-/// <summary>A sentinel's word on the shards: to all nodes when it changes, and to a node that knows something else.</summary>
-/// <param name="Map">Which shard has which slots; null: nothing new.</param>
+/// <summary>A sentinel's update about the shards. Sent to all nodes after a change, and to any node whose view differs.</summary>
+/// <param name="Map">The slot map; null if it is unchanged.</param>
 /// <param name="Shards">The shards that have changed, or all.</param>
 public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNews
 {
-    /// <summary>These are all shards that there are.</summary>
+    /// <summary>Whether the message lists all shards, not only the changed ones.</summary>
     public bool IsWhole { get; init; }
 }
 
-/// <summary>A sentinel gives a data node that has none its place among the shards, or takes it from one whose shard has no slots any more.</summary>
-/// <param name="ShardName">The shard; empty: the node has no place any more.</param>
+/// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
+/// <param name="ShardName">The shard; empty if the node is released.</param>
 /// <param name="Nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
 public sealed record PlaceTold(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNews;
 
-/// <summary>A sentinel's word to a master on who is to count in its quorum from now on.</summary>
+/// <summary>A sentinel sends a master the new member list of its quorum.</summary>
 /// <param name="ShardName">The master's shard.</param>
-/// <param name="Nodes"><c>host:port</c> each, with blanks between them.</param>
+/// <param name="Nodes">The members, as a space-separated list of <c>host:port</c>.</param>
 public sealed record QuorumNodesTold(string ShardName, string Nodes) : NodeMessage;
 
-/// <summary>A data node was told to stop, and asks the sentinels ever again whether its shard can do without it.</summary>
+/// <summary>A data node that is shutting down repeatedly asks the sentinels whether its shard can do without it.</summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
-/// <param name="ShardName">Its shard.</param>
-/// <param name="WaitedMs">For how long it has asked.</param>
+/// <param name="ShardName">The node's shard.</param>
+/// <param name="WaitedMs">How long the node has been asking.</param>
 public sealed record LeaveAsked(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
 
 /// <summary>A sentinel's answer to <see cref="LeaveAsked"/>.</summary>
-/// <param name="Verdict">What the node may do.</param>
+/// <param name="Verdict">Whether the node may stop.</param>
 public sealed record LeaveAnswered(LeaveVerdict Verdict) : NodeMessage;
 
-/// <summary>A data node asks a sentinel for a change of the slot map. It asks until it hears of a newer map, whoever made that.</summary>
+/// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
 /// <param name="Change">The change.</param>
-/// <param name="Attempt">Counts how often it has asked, so that each time another sentinel gets it.</param>
+/// <param name="Attempt">The number of the attempt, so that each retry goes to a different sentinel.</param>
 public sealed record SlotChangeAsked(SlotChange Change, int Attempt) : NodeMessage;
 
-/// <summary>A master's word on its load, for the sentinels, every few seconds.</summary>
+/// <summary>A master's load report, sent to the sentinels every few seconds.</summary>
 /// <param name="Load">The load of its shard.</param>
 public sealed record ShardLoadTold(ShardLoad Load) : NodeMessage;
 
-/// <summary>A sentinel asks the master of a shard to give a part of its slots away, so that the load gets even.</summary>
-/// <param name="Share">What is to move.</param>
-/// <param name="Version">The slot map by which that was decided.</param>
+/// <summary>A sentinel asks a shard's master to move some of its slots to another shard, to even out the load.</summary>
+/// <param name="Share">The share of the shard to move, and its target.</param>
+/// <param name="Version">The version of the slot map on which the decision was based.</param>
 public sealed record ShareAsked(ShareToMove Share, long Version) : NodeMessage;
 
-/// <summary>A message of PUBLISH, for the listeners at other nodes.</summary>
+/// <summary>A PUBLISH message, forwarded to subscribers on other nodes.</summary>
 /// <param name="Channel">The channel.</param>
 /// <param name="Payload">The message.</param>
-/// <param name="ShardName">The shard at which it was published.</param>
-/// <param name="AtReplica">Whether that was at a replica. What is published at a master, the nodes of its shard have from its stream.</param>
+/// <param name="ShardName">The shard where the message was published.</param>
+/// <param name="AtReplica">Whether it was published on a replica. A message published on a master reaches that shard's replicas through the replication stream.</param>
 public sealed record MessagePublished(byte[] Channel, byte[] Payload, string ShardName, bool AtReplica) : NodeMessage;
 
 /// <summary>A data node's state, pushed to the sentinels whenever it changes, and once a second.</summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
-/// <param name="IsMaster">Its role.</param>
+/// <param name="IsMaster">Whether the node is a master.</param>
 /// <param name="MasterHost">A replica's master; empty for a master.</param>
 /// <param name="MasterPort">A replica's master's port; 0 for a master.</param>
-/// <param name="LinkUp">The replica is in step with its master: connected and past the initial synchronisation.</param>
-/// <param name="Offset">Its replication offset.</param>
+/// <param name="LinkUp">Whether the replica is connected to its master and has finished the initial synchronisation.</param>
+/// <param name="Offset">The node's replication offset.</param>
 /// <param name="Priority">replica-priority; 0 is never promoted.</param>
 public sealed record DataNodeStatus(
     string Host, int Port, string RunId, bool IsMaster, string MasterHost, int MasterPort, bool LinkUp, long Offset, int Priority) : NodeMessage
 {
-    /// <summary>The replica could not execute everything that its master has: its data may differ.</summary>
+    /// <summary>Whether the replica failed to execute some of its master's commands, so that its data may differ.</summary>
     public bool MayDiffer { get; init; }
 
-    /// <summary>What it says as a member of a quorum, in the words of INFO's field quorum_standing; empty: the shard has none.</summary>
+    /// <summary>The node's quorum member state, formatted as the INFO field quorum_standing; empty if the shard has no quorum.</summary>
     public string Quorum { get; init; } = "";
 
-    /// <summary>Its <c>cluster-announce-hostname</c>; empty: it has none.</summary>
+    /// <summary>The node's <c>cluster-announce-hostname</c>; empty if not set.</summary>
     public string Hostname { get; init; } = "";
 
-    /// <summary>Its <c>cluster-node-timeout</c>, milliseconds; 0: nobody has set it.</summary>
+    /// <summary>The node's <c>cluster-node-timeout</c> in milliseconds; 0 if not set.</summary>
     public long NodeTimeoutMs { get; init; }
 
-    /// <summary>The zone that it names; empty: none. Null from earlier versions.</summary>
+    /// <summary>The node's zone; empty if not set, null from earlier versions.</summary>
     public string? Zone { get; init; }
 }
 
-/// <summary>A data node lives, and is too busy to answer PING. Told by a thread that waits for none of that, ever again while it lasts.</summary>
+/// <summary>Reports that a data node is alive but too busy to answer PING. A thread that does not depend on the keyspace repeats it while the node stays busy.</summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
 /// <param name="ForMs">How long its clients have waited, milliseconds.</param>
 public sealed record KeyspaceAtWork(string Host, int Port, string RunId, long ForMs) : NodeMessage;
 
-/// <summary>A sentinel's word that the master is about to give its role away: routers keep what they have not sent yet.</summary>
+/// <summary>A sentinel's notice that the master is about to hand over its role. Routers hold back the requests that they have not sent yet.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
 public sealed record MasterLeaves(string MasterName) : NodeMessage;
 
-/// <summary>A sentinel's word on who is the master: sent when it changes, and to every data node and router that announces itself.</summary>
+/// <summary>A sentinel's notice of the current master. Sent when the master changes, and to every data node and router that announces itself.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
 /// <param name="Host">The master's address.</param>
 /// <param name="Port">The master's port.</param>
-/// <param name="ConfigEpoch">The epoch of the failover that made it the master; the larger one is the newer.</param>
+/// <param name="ConfigEpoch">The epoch of the failover that promoted the master; a larger epoch is newer.</param>
 public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelNews;
 
-/// <summary>Asks a sentinel's node what it sees. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
+/// <summary>Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
 public sealed record SentinelViewAsked : NodeMessage
 {
-    /// <summary>The <see cref="Operations.SentinelOutlook.Version"/> that the asker reads; 0: none. Earlier versions pass over the field.</summary>
+    /// <summary>The <see cref="Operations.SentinelOutlook.Version"/> that the sender can read; 0 for none. Earlier versions ignore this field.</summary>
     public int OutlookVersion { get; init; }
 }
 
-/// <summary>What a sentinel sees, in the form that every version reads.</summary>
-/// <param name="Json">A JSON object: its masters and its latest events.</param>
+/// <summary>A sentinel's view of the cluster, in the format that every version can read.</summary>
+/// <param name="Json">A JSON object with the sentinel's masters and latest events.</param>
 public sealed record SentinelView(string Json) : NodeMessage;
 
 /// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
 /// <param name="Uid">The asking node's incarnation.</param>
 public sealed record MembershipAsked(int Uid) : NodeMessage
 {
-    /// <summary>The asked node is no member in the asking node's view.</summary>
+    /// <summary>Whether the receiver is not a member of the sender's cluster.</summary>
     public bool IsStranger { get; init; }
 }
 
-/// <summary>The seed node is in a cluster that does not have the node that has asked.</summary>
+/// <summary>A seed node's answer that the requesting node is not a member of its cluster.</summary>
 /// <param name="MemberCount">How many nodes that cluster has.</param>
 public sealed record OtherCluster(int MemberCount) : NodeMessage
 {
-    /// <summary>What decides between the two clusters; null from a node of an earlier version.</summary>
+    /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
     public ClusterRank? Rank { get; init; }
 
-    /// <summary>The answering node's incarnation; it travels with <see cref="Rank"/>.</summary>
+    /// <summary>The answering node's incarnation; sent together with <see cref="Rank"/>.</summary>
     public int Uid { get; init; }
 }
 
-/// <summary>Members that gossip calls unreachable are alive: the sender exchanges gossip with them. Nodes of earlier versions drop it; see <see cref="DowningActor"/>.</summary>
-/// <param name="Uids">Their incarnations.</param>
+/// <summary>Reports members that gossip marks as unreachable but that still exchange gossip with the sender. Earlier versions drop this message; see <see cref="DowningActor"/>.</summary>
+/// <param name="Uids">The incarnations of those members.</param>
 public sealed record MembersReached(IReadOnlyList<int> Uids) : NodeMessage;

@@ -1,34 +1,34 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>Decides whether a node gives up its membership when another node answers that it is not a member there.</summary>
+/// <summary>Decides whether a node leaves its cluster and rejoins, when another node answers that it is not a member of that node's cluster.</summary>
 internal static class RejoinPolicy
 {
-    /// <summary>Answers in a row, one a second, before a node acts: news of a join may still be on its way.</summary>
+    /// <summary>Consecutive answers (one per second) needed before a node acts, because news of its join may still be spreading.</summary>
     private const int AnswersMin = 3;
 
-    /// <summary>Answers needed where the other node may be the one that is about to rejoin.</summary>
+    /// <summary>Consecutive answers needed when the other node may be the one that is about to rejoin.</summary>
     private const int AnswersInDoubt = 10;
 
     /// <summary>Answers needed while this node's join may not have reached every member. Gossip is slow on a busy machine.</summary>
     private const int AnswersWhileJoining = 30;
 
-    /// <summary>The other node is a member in this node's view: its cluster has removed this node, unless it has not heard of it yet.</summary>
-    /// <param name="answers">How often it has answered in a row.</param>
+    /// <summary>Whether this node was removed, given that a node it sees as a member does not see it as one. That node may simply not have seen the join yet.</summary>
+    /// <param name="answers">The number of consecutive answers from the other node.</param>
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
-    /// <summary>Whether a removed node rejoins. If not, it removes the other node in turn: a side with few sentinels must not make the others restart.</summary>
+    /// <summary>Whether a removed node accepts its removal and rejoins. If not, it removes the other node instead: a side with few sentinels must not force the others to restart.</summary>
     /// <param name="own">The cluster as this node still sees it.</param>
-    /// <param name="other">The cluster that has removed it.</param>
+    /// <param name="other">The cluster that removed this node.</param>
     public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
 
-    /// <summary>Neither node is a member in the other's view: there are two clusters.</summary>
-    /// <param name="answers">How often it has answered in a row.</param>
+    /// <summary>Whether this node joins the other cluster, when there are two clusters and neither node is a member of the other's.</summary>
+    /// <param name="answers">The number of consecutive answers from the other node.</param>
     /// <param name="own">This node's cluster.</param>
-    /// <param name="other">The answer.</param>
+    /// <param name="other">The other node's answer.</param>
     public static bool GivesWay(int answers, ClusterRank own, OtherCluster other)
     {
-        // A node of an earlier version tells no rank, and comes over by itself only when it is alone.
+        // A node of an earlier version sends no rank, and joins another cluster only when it is alone.
         if (other.Rank is not { } rank)
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
 

@@ -1,20 +1,20 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>Keeps lines of the log that would come again and again to one a minute each.</summary>
+/// <summary>Limits each recurring log line to once a minute.</summary>
 internal sealed class RepeatedLines
 {
-    /// <summary>For how long a line is not said again.</summary>
+    /// <summary>How long a repeated line is suppressed.</summary>
     public const long SilenceMs = 60_000;
 
-    /// <summary>Different lines that are remembered. Beyond it new ones are left out until old ones may be said again: strangers must not fill the log, nor the memory.</summary>
+    /// <summary>The most distinct lines tracked. Further lines are dropped until old ones expire, so that unknown peers cannot fill the log or the memory.</summary>
     private const int CountMax = 256;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _saidAt = [];
 
-    /// <summary>Whether a line is to be written; then it counts as said.</summary>
-    /// <param name="line">The line, without what changes each time.</param>
-    /// <param name="now">Milliseconds of a clock that does not jump.</param>
+    /// <summary>Whether the line should be logged now. If so, records it as logged.</summary>
+    /// <param name="line">The line without its variable parts.</param>
+    /// <param name="now">Monotonic milliseconds.</param>
     public bool IsDue(string line, long now)
     {
         lock (_gate)

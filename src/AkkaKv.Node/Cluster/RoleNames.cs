@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>The words for the roles in the cluster's membership; the same as in HOCON.</summary>
+/// <summary>The role names used in cluster membership; the same as in HOCON.</summary>
 public static class RoleNames
 {
     /// <summary>Holds the data: master or replica.</summary>

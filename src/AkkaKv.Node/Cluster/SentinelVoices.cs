@@ -4,15 +4,12 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Cluster;
 
 /// <summary>The sentinels that a data node talks to: those among the members, and the seed nodes.</summary>
-/// <remarks>
-/// A node that was killed and restarted becomes a member only when the others have agreed that its former process is gone. That may take ten seconds, and the node can be the master long
-/// before. A seed node that is not a sentinel has no such actor, and drops the messages.
-/// </remarks>
+/// <remarks>A node that was killed and restarted becomes a member only after the others agree that its former process is gone. That can take ten seconds, and the node may be master long before then. A seed node that is not a sentinel has no sentinel actor and drops the messages.</remarks>
 internal sealed class SentinelVoices(IClusterLinks links)
 {
     private readonly Dictionary<HostPort, IMailbox> _sentinels = links.Seeds.Distinct().ToDictionary(seed => seed, seed => links.At(seed, ActorNames.Sentinel));
 
-    /// <summary>Their mailboxes.</summary>
+    /// <summary>The mailboxes of all sentinels.</summary>
     public IEnumerable<IMailbox> All => _sentinels.Values;
 
     /// <summary>A member's status has changed. Returns true if it is a sentinel that was not known.</summary>
@@ -27,7 +24,7 @@ internal sealed class SentinelVoices(IClusterLinks links)
         return roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(node, links.At(node, ActorNames.Sentinel));
     }
 
-    /// <summary>Sends a message to each of them.</summary>
+    /// <summary>Sends a message to every sentinel.</summary>
     public void TellAll(object message)
     {
         foreach (var sentinel in _sentinels.Values)

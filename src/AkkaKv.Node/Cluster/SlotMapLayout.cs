@@ -6,10 +6,10 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>The binary layout of slot maps and shards, which several messages carry.</summary>
 internal static class SlotMapLayout
 {
-    /// <summary>The most replicas of a shard that a message may name.</summary>
+    /// <summary>The most replicas per shard that a message may list.</summary>
     public const int ReplicasMax = 1000;
 
-    /// <summary>Writes a map; null is version 0. A negative version says that moves follow, and a negative version of some slots that they were handed over.</summary>
+    /// <summary>Writes a map; null is written as version 0. A negated map version means that moves follow; a negated span version means that the span was handed over.</summary>
     public static void Write(BinaryWriter writer, SlotMap? map)
     {
         writer.Write(map is { Moves.Count: > 0 } ? -map.Version : map?.Version ?? 0);

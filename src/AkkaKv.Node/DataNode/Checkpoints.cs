@@ -8,14 +8,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// CHECKPOINT. A backup marks all masters, and commits when all have answered. If every hold has lasted, no write behind a mark was acknowledged before the last mark, so the marks are
-/// one moment. Used on the keyspace's turn.
-/// </summary>
-/// <remarks>The hold delays replies in the <see cref="CommitGate"/>, not commands. Pauses, expiry, eviction and replication go on as without it.</remarks>
+/// <summary>Implements CHECKPOINT. A backup marks all masters and commits once all have answered. If no hold expired, no write after a mark was acknowledged before the last mark, so the marks form one consistent instant. Used on the keyspace's turn.</summary>
+/// <remarks>A hold delays replies in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
 internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
-    /// <summary>A longer timer can be this late, so the last milliseconds of a hold are counted one by one.</summary>
+    /// <summary>A long timer can fire this late, so the end of a hold is timed in steps of one millisecond.</summary>
     private const long TimerSlackMs = 4;
 
     private readonly Dictionary<long, OpenMark> _marks = [];
@@ -68,7 +65,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
             return;
         }
 
-        // A slot that has left since the mark may have been written at a shard that was not held.
+        // A slot that moved away since the mark may have been written on a shard that was not held.
         session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
         (session.Host as ClientConnection)?.NextReply = ReplyWait.AsWrite;
     }

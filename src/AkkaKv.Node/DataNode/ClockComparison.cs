@@ -1,16 +1,14 @@
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Notices that the wall clock was set, by comparing it with one that only goes on. Both are milliseconds.</summary>
+/// <summary>Detects jumps of the wall clock by comparing it with a monotonic clock. Both are in milliseconds.</summary>
 internal struct ClockComparison
 {
-    /// <summary>
-    /// Less is no reason to do anything: the two are read one after the other, and the thread may have stood still in between. Slow corrections add up to it in time.
-    /// </summary>
+    /// <summary>Smaller differences are ignored, because the thread may be descheduled between reading the two clocks. Gradual corrections eventually add up to this limit.</summary>
     private const long ToleranceMs = 200;
 
     private long? _difference;
 
-    /// <summary>By how much the wall clock was set since the last call; 0 if it was not.</summary>
+    /// <summary>How far the wall clock has jumped since the last call; 0 if it has not.</summary>
     public long Compare(long wallMs, long steadyMs)
     {
         var difference = wallMs - steadyMs;

@@ -6,10 +6,10 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>Carries PUBLISH between the nodes of a cluster with shards.</summary>
 internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine engine)
 {
-    /// <summary>What a frame between nodes can carry, with some room for its other fields.</summary>
+    /// <summary>The largest message that fits in a frame between nodes, leaving room for the other fields.</summary>
     private const int BytesMax = 7 * 1024 * 1024;
 
-    /// <summary>A client of this node has published a message.</summary>
+    /// <summary>Forwards a message that a client of this node has published to the other nodes.</summary>
     public void Send(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> payload)
     {
         if (payload.Length + channel.Length <= BytesMax)
@@ -18,7 +18,7 @@ internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine e
             context.Log.Warning("A message of {0} bytes is too long for the nodes of other shards; their listeners do not get it", payload.Length);
     }
 
-    /// <summary>A client of another node has. Clients of routers listen at one node of each shard, so they get only that shard's own messages.</summary>
+    /// <summary>Delivers a message published on another node. Router clients subscribe on one node of every shard, so here they get only this shard's messages.</summary>
     public void Receive(MessagePublished message)
     {
         if (message.ShardName == context.ShardName)

@@ -8,9 +8,7 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// CONFIG REWRITE: what has changed since the start is kept for the next one, in a file of the node's own; or, where it was started with a redis.conf, in that.
-/// </summary>
+/// <summary>Implements CONFIG REWRITE: saves the settings changed since the start, in the node's own file or in the redis.conf that it was started with.</summary>
 internal sealed class ConfigurationRewrite
 {
     private const string Users = "akkakv.gateway.users";
@@ -23,7 +21,7 @@ internal sealed class ConfigurationRewrite
     private readonly string _usersAtStart;
     private readonly Action _usersSaved;
 
-    /// <summary>Takes note of what is in force at the start.</summary>
+    /// <summary>Records the settings in force at the start.</summary>
     public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine, Action usersSaved)
     {
         (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
@@ -31,7 +29,7 @@ internal sealed class ConfigurationRewrite
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
 
-        // Sentinels send CONFIG REWRITE with each change of role, and a failover should not wait for the compiler.
+        // Warm up the JIT: sentinels send CONFIG REWRITE with each role change, and a failover should not wait for compilation.
         if (settings.Cluster.Enabled)
             _ = FindChanges();
     }
@@ -44,7 +42,7 @@ internal sealed class ConfigurationRewrite
         var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), PresentValues()))),
     };
 
-    /// <summary>A line in a redis.conf overrides the environment, so none is added for a value that the next start must work out again.</summary>
+    /// <summary>A line in a redis.conf overrides the environment, so no line is added for a value that the next start must compute again.</summary>
     private IEnumerable<RedisConfParameter> PresentValues() => RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings())
         .Where(parameter => !ComesFromFile(ConfigTable.Find(parameter.Name)))
         .Select(parameter => FollowsContainer(parameter) ? parameter with { Lines = [parameter.Lines[0] with { IsDefault = true }] } : parameter);
@@ -89,16 +87,14 @@ internal sealed class ConfigurationRewrite
         return error;
     }
 
-    /// <summary>
-    /// What can change at run time. Whom a node follows is the sentinels' knowledge in a cluster, and its own otherwise.
-    /// </summary>
+    /// <summary>The parameters that can change at run time. In a cluster replicaof is left out, because the sentinels decide it.</summary>
     private IEnumerable<ConfigParameter> Kept() =>
         ConfigTable.All.Where(parameter => parameter == Setting.ReplicaOf ? !_settings.Cluster.Enabled : parameter.IsAdjustable && !ComesFromFile(parameter));
 
     private bool WasKept(ConfigParameter parameter) =>
         RedisParameters.ToSettings(parameter, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
 
-    /// <summary>All users once one of them has changed; those that are gone without a text. A file of users is kept by ACL SAVE.</summary>
+    /// <summary>Lists all users if any has changed; deleted users have a null text. Users in an ACL file are saved by ACL SAVE instead.</summary>
     private IEnumerable<(string Path, string? Text)> ChangedUsers()
     {
         var lines = _engine.Definitions.GetUserLines();
@@ -109,7 +105,7 @@ internal sealed class ConfigurationRewrite
             .Select(line => line.Split(' ', 3))
             .ToDictionary(words => $"{Users}.{Text(words[1])}.rules", words => (string?)Text(words[2]));
 
-        // A password file stays declared, so its user can only be turned off.
+        // A user with a password file stays declared, so it can only be disabled, not deleted.
         foreach (var name in _settings.Gateway.UserPasswords.Keys)
             users.TryAdd($"{Users}.{name}.rules", "off");
         foreach (var path in _settings.DeclaredPaths(Users).Where(path => path.EndsWith(".rules", StringComparison.Ordinal)))
@@ -117,6 +113,6 @@ internal sealed class ConfigurationRewrite
         return users.Select(user => (user.Key, user.Value));
     }
 
-    /// <summary>Lines of users have a character for each byte.</summary>
+    /// <summary>ACL lines are Latin-1 strings, one character per byte.</summary>
     private static string Text(string bytes) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(bytes));
 }

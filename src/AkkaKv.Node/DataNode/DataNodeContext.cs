@@ -4,18 +4,18 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What the parts of one data node share.</summary>
+/// <summary>The settings and services that all parts of a data node share.</summary>
 /// <param name="Settings">The settings that the node was started with.</param>
-/// <param name="Machine">Its machine.</param>
+/// <param name="Machine">The node's clock, disk and network.</param>
 /// <param name="Log">The keyspace's log.</param>
 /// <param name="Traffic">Counts the bytes on the node's sockets.</param>
-/// <param name="Shell">The actor that runs it.</param>
+/// <param name="Shell">The actor that runs the node.</param>
 internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, ILog Log, TrafficCounters Traffic, IDataNodeShell Shell)
 {
-    /// <summary>The status of its cluster, for operators.</summary>
+    /// <summary>Provides the cluster's status for operators.</summary>
     public IStatusSource? Status { get; init; }
 
-    /// <summary>The time for timeouts.</summary>
+    /// <summary>Monotonic milliseconds, for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;
 
     /// <summary>The name of the node's shard, by which the sentinels know its master.</summary>

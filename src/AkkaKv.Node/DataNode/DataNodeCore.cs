@@ -39,17 +39,17 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         _replication.Start();
         _parts.Settings.Start();
 
-        // In a cluster it is not known yet which keys belong to an import.
+        // In a cluster, keep expired keys: it is not known yet which keys belong to an import.
         _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.ImportMode);
         _parts.Role.ShowLoading();
         _parts.Settings.StartCron();
     }
 
-    /// <summary>Calls back when the data are loaded, with null, or with the reason why they cannot be.</summary>
+    /// <summary>Calls back when loading ends: with null on success, otherwise with the error.</summary>
     public void AwaitData(Action<Exception?> loaded) => _parts.Startup.Await(loaded);
 
     /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>
-    /// <remarks>A defect must not cost all data, as a restart of the actor would. It is logged, the client that met it is disconnected, and the node goes on.</remarks>
+    /// <remarks>A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node continues.</remarks>
     public bool Receive(object message)
     {
         if (message is RequestRound round)
@@ -99,7 +99,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         switch (message)
         {
             case ClientConnection { IsReplica: false } when _parts.Stop.IsStopped:
-                // A write would reach no disk any more. Replicas go on confirming what they have.
+                // The node has stopped, so a write would not reach the disk. Replicas may still confirm offsets.
                 break;
             case IKeyspaceWork work:
                 work.Execute(_turn);
@@ -111,7 +111,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case LookAtFence:
-                // Every turn begins with that.
+                // Nothing to do: every turn begins by checking the fence.
                 break;
             case MasterHeard heard:
                 _parts.Role.OnMasterHeard(heard);
@@ -148,7 +148,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
     {
         if (_parts.Stop.IsStopped)
         {
-            // The data stay as they were saved: nothing expires any more.
+            // Keep the data exactly as saved: no more keys expire.
             _replication.Cron();
         }
         else
@@ -171,7 +171,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         var isNewMap = view.Map is { } map && map.Version > (_engine.Cluster?.View.Map?.Version ?? 0);
         if (isNewMap && _fence is not null)
         {
-            // The fence must know the map before requests that have waited for it go on.
+            // The fence must have the new map version before the requests that waited for it resume.
             _fence.SlotMapKnown = view.Map!.Version;
             _context.Shell.Keyspace.Post(LookAtFence.Instance);
         }
@@ -182,11 +182,11 @@ internal sealed class DataNodeCore : ITurns, IDisposable
 
     private bool TryGiveUpPlace(GiveUpPlace request)
     {
-        // A replica has nothing that others lack if it does not count in its shard's quorum, or is empty and has never heard from a master.
+        // A replica holds no unique data if it is not a quorum member, or if it is empty and has never had a master.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
 
-        // Without a quorum it may have the only copy, unless that master is still there.
+        // Without a quorum, the replica may hold the only copy, unless it is still connected to the master named in the request.
         var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank || isDismissed);
     }

@@ -12,15 +12,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>
-/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach what is built after them through this object, never in
-/// their constructors.
-/// </remarks>
+/// <remarks>The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the later parts through this object, but never from their constructors.</remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;
 
-    /// <summary>Builds them, without touching the data files or the network.</summary>
+    /// <summary>Builds the parts, without touching the data files or the network.</summary>
     public DataNodeParts(DataNodeContext context, DataNodeSetup setup)
     {
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);

@@ -5,9 +5,9 @@ using AkkaKv.Node.Gateway;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What a data node shares with the node's gateway and with the actor that holds its lease.</summary>
+/// <summary>The objects that a data node shares with its gateway and its lease actor.</summary>
 /// <param name="InForce">The settings that CONFIG SET can change, as they are now.</param>
 /// <param name="Tls">The certificates of the node's port and links.</param>
-/// <param name="Desk">Serves clients while a script runs for long.</param>
-/// <param name="Fence">The lease by which it writes as a master; null: it needs none.</param>
+/// <param name="Desk">Answers clients during a long script.</param>
+/// <param name="Fence">The lease that allows the node to write as a master; null if it needs none.</param>
 internal sealed record DataNodeSetup(ServerSettings InForce, TlsContext Tls, BusyDesk Desk, Fence? Fence);

@@ -7,7 +7,7 @@ using AkkaKv.Node.Saving.Aof;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The stop of a data node: it finishes what must not be interrupted, ends the stream to its replicas, saves its data, and waits until the replicas have everything.</summary>
+/// <summary>Stops a data node: finishes work that must not be interrupted, ends the replication stream, saves the data, and waits for the replicas to catch up.</summary>
 internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine, ReplicationController replication, NodePersistence persistence, NodeAof aof, StartupLoad startup)
 {
     private const long HandoverMaxMs = 2_000;
@@ -40,7 +40,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         return null;
     }
 
-    /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="StopAnswer"/> to the asker.</summary>
+    /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="StopAnswer"/> to the requester.</summary>
     public void Prepare(PrepareStop request, IMailbox asker)
     {
         if (MustWait(request))
@@ -51,10 +51,10 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
 
     private bool MustWait(PrepareStop request)
     {
-        // Replies that only a backup holds would be lost with their connections.
+        // End checkpoint holds, or the replies held for a backup would be lost when their connections close.
         aof.Commits.EndCheckpoints();
 
-        // The successor has yet to hear that it is one, or to answer the last clients.
+        // Wait until the successor has been promoted and has answered the last forwarded requests.
         if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
             return true;
 
@@ -65,11 +65,11 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
             return true;
         }
 
-        // Until the append-only file begins with all data, the next start would find older ones.
+        // Until the AOF's base snapshot is complete, the next start would load older data.
         return !request.IsForGood && aof.IsWritingBase;
     }
 
-    /// <summary>Returns why data are lost if the process ends now, or null.</summary>
+    /// <summary>Stops the node if possible. Returns why data would be lost if the process ended now, or null.</summary>
     private string? Stop(PrepareStop request)
     {
         var signal = request.IsForGood ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);

@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Makes the values that are in force when a data node starts.</summary>
+/// <summary>Builds the engine's initial settings for a data node.</summary>
 public static class EngineConfiguration
 {
     /// <summary>The configured values, and those that follow from other settings.</summary>
@@ -16,7 +16,7 @@ public static class EngineConfiguration
         if (engine.AclFile.Length > 0 && settings.ConfigFile is null)
             engine.AclFile = Path.GetFullPath(engine.AclFile);
 
-        // The others can go on while one shard fails over, so they do unless somebody wants it otherwise.
+        // By default the other shards keep serving while one shard fails over.
         engine.RequiresFullCoverage = !settings.HasShards;
         engine.Set(Setting.ClusterEnabled, settings.Membership is not null || settings.AwaitedCluster is not null);
         engine.Set(Setting.Dir, Path.GetFullPath(settings.DataFileDirectory));

@@ -10,19 +10,17 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// What the nodes of a cluster that is put together by hand say to each other, by CLUSTER GATHER at the ports of their clients: until the cluster begins there is no other way between them.
-/// </summary>
+/// <summary>Exchanges bootstrap state between the nodes of a manually created cluster. It uses CLUSTER GATHER on the client ports, because the nodes have no other connection until the cluster starts.</summary>
 /// <param name="machine">The node's machine.</param>
-/// <param name="cluster">What the node knows so far.</param>
-/// <param name="replication">Knows how this node connects to others and logs in there.</param>
-/// <param name="shell">Gets the answers, and starts the node anew in its cluster.</param>
+/// <param name="cluster">The node's current cluster state.</param>
+/// <param name="replication">Provides the TLS context and credentials for outgoing connections.</param>
+/// <param name="shell">Receives the answers, and restarts the node as a cluster member.</param>
 /// <param name="log">The keyspace's log.</param>
 internal sealed class GatheringTalk(Machine machine, ClusterState cluster, ReplicationController replication, IDataNodeShell shell, ILog log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whoever has founded the cluster tells the others before it begins itself.</summary>
+    /// <summary>How long the node that bootstrapped the cluster delays its own restart, so that the others can fetch the result.</summary>
     private const long TellMs = 1_500;
 
     private readonly string _secret = machine.Random.NextHex(32);
@@ -30,7 +28,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
     private readonly HashSet<ShardNode> _failed = [];
     private long _foundedAt;
 
-    /// <summary>Time passes.</summary>
+    /// <summary>Advances the bootstrap; called periodically.</summary>
     public void Cron(long nowMs)
     {
         if (cluster.Gathering is not { } gathering)
@@ -54,7 +52,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
             Ask(other, gathering.Tell());
     }
 
-    /// <summary>Tells another node what this one knows, and asks what that knows.</summary>
+    /// <summary>Sends this node's bootstrap state to another node and requests that node's state.</summary>
     public void Ask(ShardNode other, string text)
     {
         if (!_asked.Add(other))
@@ -67,7 +65,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
         RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new GatheringAnswered(this, other, outcome.Answer)));
     }
 
-    /// <summary>The other node has answered, or cannot be asked.</summary>
+    /// <summary>Handles another node's answer; null if the call failed.</summary>
     public void OnAnswer(ShardNode other, RespValue? answer, long nowMs)
     {
         _asked.Remove(other);
@@ -101,7 +99,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
     }
 }
 
-/// <summary>A node has answered what <see cref="GatheringTalk"/> has asked it; null: it has not.</summary>
+/// <summary>Another node's answer to a <see cref="GatheringTalk"/> request; the answer is null if the call failed.</summary>
 internal sealed record GatheringAnswered(GatheringTalk Talk, ShardNode Other, RespValue? Answer) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => Talk.OnAnswer(Other, Answer, turn.NowMs);

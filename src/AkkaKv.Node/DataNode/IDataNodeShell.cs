@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What a data node needs of the actor that runs it. Used on the keyspace's turn; the mailboxes are safe from any thread.</summary>
+/// <summary>The services that a data node needs from its host actor. Used on the keyspace's turn; the mailboxes are safe from any thread.</summary>
 internal interface IDataNodeShell
 {
     /// <summary>The data node's own mailbox.</summary>
@@ -15,7 +15,7 @@ internal interface IDataNodeShell
     /// <summary>Changes the shard that this node belongs to.</summary>
     IMailbox Placement { get; }
 
-    /// <summary>The sender of the present message.</summary>
+    /// <summary>The sender of the current message.</summary>
     IMailbox Sender { get; }
 
     /// <summary>Starts the actors of replication.</summary>
@@ -30,6 +30,6 @@ internal interface IDataNodeShell
     /// <summary>Ends the node, after SHUTDOWN has saved its data.</summary>
     void EndNode();
 
-    /// <summary>Restarts the node as a member of a cluster that was put together by hand.</summary>
+    /// <summary>Restarts the node as a member of a manually created cluster.</summary>
     void Join(ClusterMembership membership);
 }

@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Something to be done by the keyspace actor, on its turn. A connection is such a message itself, so that telling a batch of
-/// requests allocates nothing.
-/// </summary>
+/// <summary>Work that the keyspace actor executes in a turn. A connection implements it directly, so that posting a batch of requests allocates nothing.</summary>
 internal interface IKeyspaceWork
 {
     /// <summary>Does the work; nothing else touches the keyspace meanwhile.</summary>

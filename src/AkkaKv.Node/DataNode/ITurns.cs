@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The keyspace as a message sees it that consists of several turns.</summary>
+/// <summary>Lets a message that spans several turns run each of them on the keyspace.</summary>
 internal interface ITurns
 {
     /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>

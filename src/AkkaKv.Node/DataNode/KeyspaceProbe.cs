@@ -2,10 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Finds out for how long the keyspace lets a message wait: what clients feel of a long command, or of many that wait for each other. Asked and read on one thread, answered on the keyspace's turn.</summary>
+/// <summary>Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends the probe and reads the result; the keyspace answers on its turn.</summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>By default the cron has a turn for every two looks.</summary>
+    /// <summary>Checks without a new turn before a probe is sent. By default the cron runs once for every two checks.</summary>
     private const int QuietLooksMax = 2;
 
     private KeyspaceTurn? _turn;
@@ -18,12 +18,12 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>The node's run id; empty until the first answer.</summary>
     public string RunId { get; private set; } = "";
 
-    /// <summary>Whether the last look found the keyspace between two turns, with one finished since the look before.</summary>
+    /// <summary>Whether the last check found the keyspace between turns, with at least one turn finished since the check before.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>How long the present question has waited, milliseconds; 0 when it was answered, and then the next one is asked.</summary>
+    /// <summary>How long the pending probe has waited, in milliseconds. Returns 0 if it was answered, and then sends the next one if needed.</summary>
     /// <param name="now">Monotonic milliseconds.</param>
-    /// <param name="lateMs">By how much this look was put off because the keyspace was idle. What it finds counts as found that much earlier.</param>
+    /// <param name="lateMs">How long this check was postponed because the keyspace was idle. The start of a wait is backdated by that time.</param>
     public long Look(long now, long lateMs)
     {
         IsIdle = false;
@@ -35,7 +35,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         else
             _quietLooks += lateMs > 0 ? QuietLooksMax : 1;
 
-        // A keyspace that is between two turns lets nothing wait, and need not be woken to say so. If even its cron stays away, it may be kept from running.
+        // An idle keyspace delays no messages, so do not wake it. But if even its cron has not run, it may be starved, so probe it.
         var isBetweenTurns = _turn is { IsUnderWay: false };
         IsIdle = isBetweenTurns && _quietLooks == 0;
         if (isBetweenTurns && _quietLooks < QuietLooksMax)
@@ -43,7 +43,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 
-        // Not on this thread: the keyspace would run on it, with everything that others tell it meanwhile.
+        // Post from another thread: the keyspace would run inline on this one, including all messages that arrive meanwhile.
         workers.Run(this);
         return 0;
     }

@@ -6,7 +6,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What the keyspace actor lends to the work it executes; to be used only while that work runs.</summary>
+/// <summary>The context that the keyspace actor passes to the work it executes; valid only while that work runs.</summary>
 internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence, Machine machine)
 {
     private const long TimeAgeMaxNanoseconds = 1_000_000;
@@ -22,19 +22,19 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
     /// <summary>The engine over the node's data.</summary>
     public CommandEngine Engine { get; } = engine;
 
-    /// <summary>Holds replies back until the disk has what they say.</summary>
+    /// <summary>Holds replies until their writes are durable.</summary>
     public CommitGate Commits { get; } = commits;
 
-    /// <summary>How much output clients may let pile up.</summary>
+    /// <summary>The clients' output buffer limits.</summary>
     public OutputLimits Limits { get; } = new(engine.Settings);
 
-    /// <summary>Clients that are close to being disconnected for it.</summary>
+    /// <summary>Clients that exceed their soft output buffer limit.</summary>
     public LaggingClients Lagging { get; } = new();
 
     /// <summary>The time of the turn, Unix milliseconds.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>Whether a turn has begun and not ended. Any thread may ask.</summary>
+    /// <summary>Whether a turn is running. Safe from any thread.</summary>
     public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>A turn begins.</summary>
@@ -61,16 +61,13 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
             Engine.Housekeeping.ClockWasSet(change);
     }
 
-    /// <summary>
-    /// Whether clients may be told of what this turn has changed. Not if the lease ended meanwhile, because a command took its time or the process stood still: then another master may have written already, and
-    /// what was written here will be lost. With a quorum <see cref="Commits"/> knows more, and lets the answer wait for the next lease.
-    /// </summary>
+    /// <summary>Whether replies may acknowledge this turn's writes. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
-    /// <summary>The same for what an earlier turn has changed.</summary>
+    /// <summary>Whether replies may acknowledge the writes of an earlier turn; see <see cref="MayAnswer"/>.</summary>
     public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
 
-    /// <summary>This node is about to stop leading its quorum: no reply that it has written so far leaves as a success, unless a majority has the writes.</summary>
+    /// <summary>Called before this node stops leading its quorum. No reply written so far is sent as a success unless a majority has the writes.</summary>
     public void GiveUpQuorum()
     {
         Commits.GiveUpQuorum();
@@ -80,10 +77,10 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
             (session.Host as ClientConnection)?.DoubtOutput();
     }
 
-    /// <summary>The connection's session got output that none of its own requests caused: it is sent when the turn ends.</summary>
+    /// <summary>Schedules a send at the end of the turn, for output that the connection's own requests did not cause.</summary>
     public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
 
-    /// <summary>The turn ends: what was written for other connections leaves, one send for each.</summary>
+    /// <summary>Ends the turn and sends the output written for other connections, with one send each.</summary>
     public void End()
     {
         SendOutputs();
@@ -91,13 +88,13 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
         IsUnderWay = false;
     }
 
-    /// <summary>Sends what was written for other connections so far.</summary>
+    /// <summary>Sends the output written for other connections so far.</summary>
     public void SendOutputs()
     {
         if (_withOutput.Count == 0)
             return;
 
-        // Who waited for a pop is answered by another client's turn, and loses the element if its removal is lost.
+        // A client blocked on a pop is answered during another client's turn, so its reply must wait until the removal of the element is durable.
         var isAfterWrite = Commits.HasWrittenSince(_placeAtBegin);
         foreach (var connection in _withOutput)
         {

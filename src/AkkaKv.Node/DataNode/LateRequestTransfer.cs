@@ -7,13 +7,13 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Forwards one request that came too late for this node to the current master; see <see cref="LateRequests"/>.</summary>
+/// <summary>Forwards a request that arrived after this node's handover to the current master; see <see cref="LateRequests"/>.</summary>
 internal static class LateRequestTransfer
 {
     /// <summary>The successor may have to wait for its lease first.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Begins; <paramref name="keyspace"/> is told of the answer.</summary>
+    /// <summary>Starts the call; the answer is posted to <paramref name="keyspace"/>.</summary>
     public static void Begin(Machine machine, LateRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
     {
         var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.Preliminaries + 1, Timeout)

@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>A sentinel has said who is master.</summary>
-/// <param name="Change">What it said.</param>
-/// <param name="IsSelf">The master is this node.</param>
+/// <summary>Notifies the keyspace that a sentinel has named the master.</summary>
+/// <param name="Change">The sentinel's notice.</param>
+/// <param name="IsSelf">Whether the master is this node.</param>
 internal sealed record MasterHeard(MasterChanged Change, bool IsSelf);

@@ -8,13 +8,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>MIGRATE's call to the target: sends the keys, reads the replies and tells the keyspace the result. Each step may take as long as the client said; only that client waits.</summary>
+/// <summary>MIGRATE's call to the target: sends the keys, reads the replies and posts the result to the keyspace. The client's timeout applies to each step, and only that client waits.</summary>
 internal static class MigrationTransfer
 {
     /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
     private const int ReplyLengthMax = 4096;
 
-    /// <summary>Begins; <paramref name="keyspace"/> is told of the end.</summary>
+    /// <summary>Starts the call; the result is posted to <paramref name="keyspace"/>.</summary>
     public static void Begin(Machine machine, Migration migration, TrafficCounters traffic, IMailbox keyspace, TlsContext? tls)
     {
         var target = migration.Target;
@@ -44,14 +44,14 @@ internal static class MigrationTransfer
         });
     }
 
-    /// <summary>Whether the target has taken none of the hashes, and has said of one that it cannot read it.</summary>
+    /// <summary>Whether to retry in Valkey's format: the target rejected all the hashes, at least one with "Bad data format".</summary>
     private static bool IsWanted(ValkeyRetry retry, MigrationResult first, int preliminaries) =>
         first.Failure == MigrationFailure.None
         && !first.Replies.Take(preliminaries).Any(IsError)
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>The first replies, with the second ones for the hashes. A hash keeps its first error, and so stays here, unless the second request has stored it or found its key in use.</summary>
+    /// <summary>Merges the retry's replies for the hashes into the first replies. A hash keeps its first error, and so is not deleted here, unless the retry stored it or got BUSYKEY.</summary>
     private static MigrationResult Merge(ValkeyRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))
@@ -82,7 +82,7 @@ internal static class MigrationTransfer
     private static string[] Lines(RespOutcome outcome) => [.. outcome.Replies.Select(line => Encoding.Latin1.GetString(line).TrimEnd('\r', '\n'))];
 }
 
-/// <summary>A migration is over.</summary>
+/// <summary>Delivers the result of a MIGRATE to the keyspace.</summary>
 internal sealed record MigrationEnded(Migration Migration, MigrationResult Result) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndMigration(Migration, Result, turn.NowMs);

@@ -7,11 +7,8 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Applies a data node's configured passwords: at the start, where a changed one replaces what was saved, and whenever one of their files changes.</summary>
-/// <remarks>
-/// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then stands over <c>gateway.password</c>. So the node records which password was configured when they were
-/// saved. A redis.conf is the operator's own file, and is read as Redis reads it.
-/// </remarks>
+/// <summary>Applies a data node's configured passwords at the start, when a changed password replaces the saved ones, and whenever a password file changes.</summary>
+/// <remarks>CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.</remarks>
 internal sealed class NodePasswords(DataNodeContext context, CommandEngine engine) : IDisposable
 {
     private const string Password = "akkakv.gateway.password";
@@ -29,10 +26,10 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
     private bool IsDefaultUserKept => Settings.Rewritten.Contains($"akkakv.gateway.users.{DefaultUser}.rules");
 
-    /// <summary>Applies them before the first client is served. Returns whether saved passwords were replaced, so that <see cref="SaveAgain"/> is due.</summary>
+    /// <summary>Applies the passwords before the first client is served. Returns whether saved passwords were replaced, in which case <see cref="SaveAgain"/> must be called.</summary>
     public bool Start()
     {
-        // Files that the server writes itself differ from node to node without anybody having changed them.
+        // Leave out users from files that the server rewrites: those files differ between nodes even if no operator edited them.
         Passwords.Declare(MarkOf(Password), MarkOf(MasterPassword), HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
         var isOutdated = IsSavedPasswordOutdated();
         if (isOutdated)
@@ -62,7 +59,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             context.Log.Warning("The replaced passwords could not be removed from the disk; run CONFIG REWRITE. {0}", error);
     }
 
-    /// <summary>The users were written to a file.</summary>
+    /// <summary>Records the configured password after the users were saved to a file.</summary>
     public void Saved()
     {
         if (Settings.ConfigFile is not null)
@@ -77,7 +74,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         }
     }
 
-    /// <summary>Stops following the files.</summary>
+    /// <summary>Stops watching the password files.</summary>
     public void Dispose() => _subscriptions.ForEach(subscription => subscription.Dispose());
 
     private bool IsSavedPasswordOutdated()
@@ -86,7 +83,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             return false;
         try
         {
-            // A removed password opens nothing, and passwords that were edited since are the operator's.
+            // Keep the saved passwords if the configured one was removed, or if the operator has edited them since the save.
             if (Encoding.ASCII.GetString(_record.Read() ?? []).Split(' ') is [var configured, var saved])
                 return MarkOf(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
         }
@@ -96,7 +93,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             return false;
         }
 
-        // Earlier releases kept users without a record.
+        // Earlier releases saved users without this record.
         if (IsDefaultUserKept)
             Saved();
         return false;

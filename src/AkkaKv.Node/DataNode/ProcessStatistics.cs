@@ -7,10 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What INFO shows about a data node's process and sockets.</summary>
+/// <summary>The INFO statistics of a data node's process and sockets.</summary>
 internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, TrafficCounters traffic, TlsContext tls)
 {
-    /// <summary>The engine asks ten times a second, and measuring costs system calls.</summary>
+    /// <summary>How long a usage measurement is cached. The engine asks ten times a second, and measuring costs system calls.</summary>
     private const long UsageAgeMaxMs = 1_000;
 
     private ProcessUsage _usage;
@@ -19,7 +19,7 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     /// <summary>The release of this program.</summary>
     public static string ProductVersion { get; } = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "";
 
-    /// <summary>What does not change while the node runs.</summary>
+    /// <summary>The facts that stay constant while the node runs.</summary>
     public ServerFacts Facts { get; } = new()
     {
         RunId = machine.Random.NextHex(40),
@@ -35,7 +35,7 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
         ProductVersion = ProductVersion,
     };
 
-    /// <summary>What the process and its sockets have used so far.</summary>
+    /// <summary>The resource usage of the process and its sockets so far.</summary>
     public ProcessCounters GetCounters()
     {
         var now = machine.Clock.MonotonicMs;

@@ -2,56 +2,45 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What a data node has to do about a sentinel's word.</summary>
+/// <summary>A data node's reaction to a sentinel's notice of the master.</summary>
 internal enum RoleVerdict
 {
-    /// <summary>Nothing: it is what it should be, or the word is old, or about another master.</summary>
+    /// <summary>Do nothing: the role is correct, or the notice is stale or about another shard.</summary>
     Stay,
 
-    /// <summary>It is the master, and may serve from now on.</summary>
+    /// <summary>This node is confirmed as master, and may start serving.</summary>
     ServeAsMaster,
 
     /// <summary>Another node is the master: follow it.</summary>
     Follow,
 
-    /// <summary>It has started as a replica, because its configuration says so, and was made the master since that was written.</summary>
+    /// <summary>Become master: the node started as a replica from its configuration, but was promoted after that configuration was written.</summary>
     TakeRole,
 }
 
-/// <summary>
-/// Keeps a data node of a cluster from acting as a master that the sentinels have replaced. A node that starts as a master serves
-/// nobody before a sentinel has confirmed it, or a bounded time has passed in which no sentinel was heard; a master that hears of
-/// a newer one, when it comes back from a pause or from the other side of a partition, gives up its role at once.
-/// </summary>
-/// <remarks>
-/// Replicas are pointed at a new master by the sentinels, in the order that parallel-syncs asks for; only one that has just started is
-/// corrected here, because its configuration may name a master of long ago. So it is with the master itself: when all nodes of a shard have
-/// started again, one of them would else follow another that follows it. Time is monotonic milliseconds.
-/// </remarks>
+/// <summary>Keeps a data node from acting as a master that the sentinels have replaced. A node that starts as a master serves no clients until a sentinel confirms it, or until a timeout passes without a notice from any sentinel. A master that learns of a newer master, after a pause or a partition, steps down at once.</summary>
+/// <remarks>The sentinels point replicas at a new master in the order that parallel-syncs requires. This class corrects only a replica that has just started, because its configuration may name an old master. The same applies to a master that starts as a replica: after all nodes of a shard restart, two of them could otherwise follow each other. Time is monotonic milliseconds.</remarks>
 /// <param name="masterName">The name under which the sentinels watch this node's master.</param>
-/// <param name="startsAsMaster">Its configuration makes it a master.</param>
-/// <param name="deadline">Until when it waits for a sentinel.</param>
+/// <param name="startsAsMaster">Whether the configuration makes the node a master.</param>
+/// <param name="deadline">The time at which the node stops waiting for a sentinel.</param>
 internal sealed class RoleAgreement(string masterName, bool startsAsMaster, long deadline)
 {
     private long _epoch = -1;
     private bool _isConfirmed;
     private (string Host, int Port)? _promotedFrom;
 
-    /// <summary>The node may not serve yet.</summary>
+    /// <summary>Whether the node still waits for a sentinel's confirmation before it serves.</summary>
     public bool IsPending { get; private set; } = startsAsMaster;
 
-    /// <summary>
-    /// A command has made this node a master. It carries no epoch, so a node that has heard no sentinel yet would take word of the
-    /// configuration before, which may come after it by another way, for news, and follow the master that it has just replaced.
-    /// </summary>
-    /// <param name="host">The address of the master that it followed.</param>
+    /// <summary>Records that a command promoted this node. The command carries no epoch. Without this record, a node that has had no sentinel notice yet could take a delayed notice of the previous master as new, and follow the master that it has just replaced.</summary>
+    /// <param name="host">The host of the node's previous master.</param>
     /// <param name="port">That master's port.</param>
     public void Promoted(string host, int port) => _promotedFrom = (host, port);
 
-    /// <summary>A sentinel says who is master.</summary>
-    /// <param name="change">What it says.</param>
-    /// <param name="isSelf">The address is this node's.</param>
-    /// <param name="isReplica">This node is a replica now.</param>
+    /// <summary>Handles a sentinel's notice of the master.</summary>
+    /// <param name="change">The notice.</param>
+    /// <param name="isSelf">Whether the notice names this node.</param>
+    /// <param name="isReplica">Whether this node is a replica now.</param>
     public RoleVerdict Hear(MasterChanged change, bool isSelf, bool isReplica)
     {
         if (change.MasterName != masterName || change.ConfigEpoch < _epoch)
@@ -76,7 +65,7 @@ internal sealed class RoleAgreement(string masterName, bool startsAsMaster, long
         return RoleVerdict.Follow;
     }
 
-    /// <summary>Time passes; true when the wait has just ended without a word from any sentinel.</summary>
+    /// <summary>Returns true once, when the deadline has passed without a notice from any sentinel.</summary>
     public bool GiveUpWaiting(long now)
     {
         if (!IsPending || now < deadline)

@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Carries out what the sentinels say about this node's role (<see cref="RoleAgreement"/> decides), and keeps clients out until the node has both its data and its role.</summary>
+/// <summary>Applies the role that the sentinels give this node (<see cref="RoleAgreement"/> decides), and refuses clients until the node has both its data and its role.</summary>
 internal sealed class RoleChanges(DataNodeContext context, ReplicationController replication, StartupLoad startup, ServerControl server)
 {
     private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
@@ -23,7 +23,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     /// <summary>Clients are answered LOADING while the data are loaded, after that has failed, and while the master is not known.</summary>
     public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingFacts(_createdAtMs, 0, 0) : null);
 
-    /// <summary>The load at the start has ended.</summary>
+    /// <summary>Called when the startup load has ended.</summary>
     public void OnLoaded()
     {
         if (!_agreement.IsPending)
@@ -31,7 +31,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
         ShowLoading();
     }
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Checks the timeout for a sentinel's confirmation; called several times a second.</summary>
     public void Cron()
     {
         if (_agreement.GiveUpWaiting(context.MonotonicMs))
@@ -46,7 +46,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     /// <summary>A sentinel has named the master.</summary>
     public void OnMasterHeard(MasterHeard heard)
     {
-        // The node is told again when its data are there.
+        // Ignore the notice while loading; the sentinels repeat it.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
             return;
         var change = heard.Change;
@@ -70,7 +70,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
         }
     }
 
-    /// <summary>The sentinels have chosen the nodes of a shard's quorum. Only that shard's master acts on it.</summary>
+    /// <summary>Applies the quorum members that the sentinels have chosen. Only that shard's master acts on the message.</summary>
     public void OnQuorumNodes(QuorumNodesTold told)
     {
         if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)

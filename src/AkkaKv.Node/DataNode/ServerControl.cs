@@ -17,12 +17,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The data node as the engine sees it. Each call goes to the part that does the job.</summary>
+/// <summary>The engine's interface to the data node. Each call is delegated to the responsible part.</summary>
 /// <param name="context">The node.</param>
 /// <param name="persistence">Saves snapshots.</param>
 /// <param name="aof">The append-only file.</param>
-/// <param name="replication">Knows how to reach other nodes.</param>
-/// <param name="desk">Serves clients while a script runs for long.</param>
+/// <param name="replication">Provides the credentials and TLS context for calls to other nodes.</param>
+/// <param name="desk">Answers clients during a long script.</param>
 /// <param name="tls">The certificates.</param>
 /// <param name="parts">The parts that are built after the engine.</param>
 internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyDesk desk, TlsContext tls, DataNodeParts parts)

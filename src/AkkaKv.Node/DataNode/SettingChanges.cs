@@ -17,7 +17,7 @@ internal sealed class SettingChanges(
 
     private ServerSettings InForce => turn.Engine.Settings;
 
-    /// <summary>Applies the parameters that the node was started with. CONFIG REWRITE keeps what changes after that.</summary>
+    /// <summary>Applies the parameters that the node was started with. CONFIG REWRITE saves only later changes.</summary>
     public void Start()
     {
         var hasReplacedPasswords = passwords.Start();
@@ -32,7 +32,7 @@ internal sealed class SettingChanges(
             passwords.SaveAgain();
     }
 
-    /// <summary>CONFIG SET has changed a parameter. Returns why that cannot be, or null.</summary>
+    /// <summary>Applies a parameter that CONFIG SET has changed. Returns an error text, or null.</summary>
     public string? Change(ConfigParameter setting)
     {
         if (setting.Is(SettingTraits.NoEffect) && _namedInLog.Add(setting))
@@ -41,7 +41,7 @@ internal sealed class SettingChanges(
         return _effects.Apply(setting);
     }
 
-    /// <summary>One CONFIG SET has changed all of its parameters. Returns why they cannot hold together, or null.</summary>
+    /// <summary>Called after one CONFIG SET has changed all its parameters. Returns an error text if the combination is invalid, or null.</summary>
     public string? EndChanges() => tls.Apply(InForce);
 
     /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>

@@ -5,15 +5,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// The seed of the hashes of all shards of a cluster. With the same one everywhere a cursor of HSCAN, SSCAN or ZSCAN goes on where it was when the slot of its key has moved to another shard.
-/// Nobody outside may foresee it, so it is drawn from what only the nodes know, slowly: it stands in every snapshot, and must not help to guess the secret.
-/// </summary>
+/// <summary>The hash seed that all shards of a cluster share, so that an HSCAN, SSCAN or ZSCAN cursor stays valid when its key moves to another shard. The seed must be unpredictable, so it is derived from the cluster's secret. The derivation is slow on purpose: every snapshot contains the seed, which must not help to guess the secret.</summary>
 internal static class SharedHashSeed
 {
     private const int Iterations = 100_000;
 
-    /// <summary>It takes tens of milliseconds, and a node starts again in the same process whenever it gets another shard.</summary>
+    /// <summary>Cached, because the derivation takes tens of milliseconds and a node restarts in the same process whenever its shard changes.</summary>
     private static Derivation? _last;
 
     /// <summary>The seed for new data.</summary>

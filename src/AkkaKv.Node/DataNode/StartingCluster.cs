@@ -6,16 +6,16 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>What a data node knows of its cluster when it starts.</summary>
+/// <summary>Builds a data node's initial cluster state.</summary>
 internal static class StartingCluster
 {
-    /// <summary>Begins with what the settings say.</summary>
+    /// <summary>Creates the state from the settings.</summary>
     public static ClusterState Of(NodeSettings settings, long nowMs)
     {
         var gateway = settings.Gateway;
         var isAnnounced = gateway.AnnounceHost.Length > 0;
 
-        // One that waits to be put into a cluster learns from its clients where it is reached.
+        // A node that waits to be added to a cluster learns its address from its clients' connections.
         var host = settings.AwaitedCluster is not null && !isAnnounced ? IPAddress.Loopback.ToString() : gateway.ReachableHost;
         var self = new ShardNode(host, gateway.ReachablePort);
         var cluster = new ClusterState(settings.Replication.MasterName, self, new SentinelTimings().LeaseMaxMs)

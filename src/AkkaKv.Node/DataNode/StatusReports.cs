@@ -7,7 +7,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Reports the node's status to the sentinels: at each change, the offset included, so that they choose a master by live offsets; and again now and then, because messages may be lost.</summary>
+/// <summary>Reports the node's status to the sentinels on every change, including the offset, so that they choose a master by current offsets. The report is also repeated periodically, because messages may be lost.</summary>
 internal sealed class StatusReports(DataNodeContext context, CommandEngine engine, ReplicationController replication)
 {
     private DataNodeStatus? _reported;
@@ -24,7 +24,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
         if (!context.Settings.Cluster.Enabled)
             return;
 
-        // Routers keep new requests for the successor. If a sentinel has asked for the failover, they know already.
+        // Make routers hold new requests for the successor. If a sentinel requested the failover, it has notified them already.
         if (replication.IsFailingOver && !_wasFailingOver)
             context.Shell.Announcer.Post(new MasterLeaves(context.ShardName));
         _wasFailingOver = replication.IsFailingOver;

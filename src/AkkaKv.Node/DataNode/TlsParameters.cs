@@ -4,18 +4,18 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>TLS as CONFIG GET and CONFIG SET know it. Several parameters that belong together (a certificate and its key) take effect together, at the end of a CONFIG SET.</summary>
+/// <summary>Applies the TLS parameters of CONFIG SET. Related parameters, such as a certificate and its key, take effect together at the end of the command.</summary>
 internal sealed class TlsParameters(TlsContext tls)
 {
     private const string Prefix = "tls-";
 
     private bool _isTouched;
 
-    /// <summary>Notes that a parameter was set or taken back, if it is one of these.</summary>
+    /// <summary>Notes that a parameter was set or rolled back, if it is a TLS parameter.</summary>
     public void Touch(ConfigParameter parameter) =>
         _isTouched |= parameter.Name.StartsWith(Prefix, StringComparison.Ordinal) && parameter != Setting.TlsReplication && parameter != Setting.TlsReloadSeconds;
 
-    /// <summary>All parameters of a CONFIG SET are set: loads the files anew if it was about them. Returns why that cannot be, or null; then nothing has changed.</summary>
+    /// <summary>Reloads the TLS files at the end of a CONFIG SET that changed a TLS parameter. Returns an error text, in which case nothing has changed, or null.</summary>
     public string? Apply(ServerSettings inForce)
     {
         if (!_isTouched)

@@ -3,10 +3,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Measures the turns of the keyspace, during which all clients wait: INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c> is set it also measures
-/// the processor time of each, which costs a system call; a turn that took long and used little was held up by the machine.
-/// </summary>
+/// <summary>Measures the keyspace's turns, during which all clients wait, for INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c> is set it also measures each turn's processor time, which costs a system call. A long turn with little processor time was delayed by the machine.</summary>
 internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess process)
 {
     private long _begunAt;
@@ -19,7 +16,7 @@ internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess pro
         return _begunAt = clock.Nanoseconds;
     }
 
-    /// <summary>It ends, on the thread on which it began.</summary>
+    /// <summary>Ends the turn. Must be called on the thread that began it.</summary>
     public void End()
     {
         var statistics = engine.Statistics;

@@ -5,15 +5,13 @@ using AkkaKv.Node.Saving.Aof;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// What is propagated goes to the replicas and to the append-only file. A replica passes its master's stream on by itself; what it executes goes to its file alone.
-/// </summary>
+/// <summary>Sends propagated writes to the replicas and the append-only file. A replica forwards its master's stream separately, so the commands that it executes go only to its file.</summary>
 internal sealed class WriteStreams(ReplicationController replication, NodeAof aof) : IReplicationStream
 {
     /// <summary>The time of the turn, Unix milliseconds.</summary>
     public long NowMs { get; set; }
 
-    /// <summary>Slots that are moved to another shard, which gets what concerns them; null: none.</summary>
+    /// <summary>The running slot move, which receives the writes to its slots; null if there is none.</summary>
     public TransferAttempt? Moving { get; set; }
 
     /// <inheritdoc/>

@@ -11,20 +11,17 @@ namespace AkkaKv.Node.Gateway;
 /// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that message, unless it joins
 /// a <see cref="RequestRound"/>. The next bytes are read when the batch is done.
 /// </summary>
-/// <remarks>
-/// <see cref="_baton"/> decides which thread reads on. If the keyspace ran inline, the batch is done when Post returns and the socket's thread continues. Otherwise the thread that finishes the
-/// batch does.
-/// </remarks>
+/// <remarks><see cref="_baton"/> decides which thread continues reading. If the keyspace ran inline, the batch is done when Post returns and the socket's thread continues. Otherwise the thread that finishes the batch continues.</remarks>
 internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestRound round) : TcpConnection(socket, traffic)
 {
     private const int Posted = 0;
     private const int DoneDuringPost = 1;
     private const int LeftToActor = 2;
 
-    /// <summary>Bytes of a request that must have arrived before one of its arguments is received elsewhere.</summary>
+    /// <summary>Bytes of a request that must have arrived before a large argument gets its own buffer.</summary>
     private const int SentBeforeLarge = 16 * 1024;
 
-    /// <summary>A client that has sent more probably has more in its socket, and is read on at once.</summary>
+    /// <summary>A client that has sent more than this probably has more in its socket, so its batch runs at once instead of waiting for a round.</summary>
     private const int GatheredBytesMax = 15 * 1024;
 
     private readonly RequestParser _parser = new();
@@ -44,7 +41,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Where the batch begins in the receive buffer.</summary>
     protected int BatchStart { get; private set; }
 
-    /// <summary>What is wrong with the bytes after the batch; null: nothing.</summary>
+    /// <summary>The protocol error in the bytes after the batch; null if there is none.</summary>
     protected string? ProtocolError { get; private set; }
 
     /// <summary>A large argument of the next or the current batch, received into memory that the store may keep as the value.</summary>
@@ -88,7 +85,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
     }
 
-    /// <summary>The caller disconnects a client that is not, so it is counted here.</summary>
+    /// <summary>Counts a violation of the limit here, because the caller then disconnects the client.</summary>
     private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
     {
         if (bytes <= engine.Settings.QueryBufferLimit)
@@ -107,7 +104,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Adds the batch to the round.</summary>
     protected abstract void JoinRound(bool mayWait);
 
-    /// <summary>In the keyspace: the request of a posted batch that has just one. No socket thread touches a batch before it is claimed and finished.</summary>
+    /// <summary>Gets the request of a posted batch that has exactly one. Called in the keyspace; no socket thread touches a posted batch until it has been executed.</summary>
     public bool TryPeekOnlyRequest(out Arguments request)
     {
         var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0 && Batch.Count == 1;
@@ -118,7 +115,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
 
-    /// <summary>On the keyspace's turn, before a batch runs. The session begins before the TLS handshake, so its certificate counts from the first batch on.</summary>
+    /// <summary>Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called on the keyspace's turn.</summary>
     protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
     {
         if (!_isFirstBatch)
@@ -127,14 +124,14 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         CertificateLogin.Apply(engine, session, CertifiedNames, Batch, nowMs);
     }
 
-    /// <summary>The batch is answered. Receives on, unless the socket's thread is still there to do it.</summary>
+    /// <summary>Called when the batch is answered. Resumes receiving, unless the socket's thread is still waiting to do so.</summary>
     public void FinishBatch()
     {
         if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)
             ContinueReceiving();
     }
 
-    /// <summary>The argument that was received elsewhere is needed no longer, or is the store's: no memory is counted twice.</summary>
+    /// <summary>Releases the large argument once it is no longer needed or the store owns it, so that its memory is not counted twice.</summary>
     protected void DropLarge()
     {
         if (_large is null)
@@ -152,9 +149,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return OnInput();
     }
 
-    /// <summary>
-    /// A large argument is received where it can stay, once the client has sent a part of it: no memory is taken for a length that was merely announced. False if it is longer than a client may send.
-    /// </summary>
+    /// <summary>Starts receiving a large argument directly into its final memory. The client must have sent part of it first, so that a mere length prefix allocates nothing. Returns false if it exceeds the client's limit.</summary>
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;

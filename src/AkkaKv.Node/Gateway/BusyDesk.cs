@@ -5,34 +5,31 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// Serves clients while a script runs for long. The keyspace's thread is inside the script: from there this desk takes the batches that were told to the keyspace and has
-/// them answered. The messages that told of them find them done when the script has ended.
-/// </summary>
+/// <summary>Answers clients during a long script. The keyspace's thread calls it from inside the script, and it claims and answers the batches posted to the keyspace. After the script, the queued messages for those batches have nothing left to do.</summary>
 public sealed class BusyDesk(IClock clock)
 {
-    /// <summary>Looking at all connections is done this seldom.</summary>
+    /// <summary>The minimum interval between two scans of all connections.</summary>
     private const long IntervalMs = 10;
 
     private readonly Lock _gate = new();
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
-    /// <summary>A connection will begin with the keyspace's next turn, or here.</summary>
+    /// <summary>Registers a new connection, whose session begins either in its own keyspace turn or during a long script.</summary>
     internal void Announce(ClientConnection connection)
     {
         lock (_gate)
             _opening.Add(connection);
     }
 
-    /// <summary>The connection begins; false if it has done so already.</summary>
+    /// <summary>Claims a registered connection to begin its session; false if it has already begun.</summary>
     internal bool TakeAnnounced(ClientConnection connection)
     {
         lock (_gate)
             return _opening.Remove(connection);
     }
 
-    /// <summary>On the keyspace's turn, inside a script that has run for long: answers what has arrived.</summary>
+    /// <summary>Answers the requests that have arrived. Called on the keyspace's turn, from inside a long script.</summary>
     internal void Serve(KeyspaceTurn turn)
     {
         var now = clock.MonotonicMs;
@@ -52,10 +49,7 @@ public sealed class BusyDesk(IClock clock)
         }
     }
 
-    /// <summary>
-    /// Whether the session was answered in the turn that the script is in, by a pop that it waited for, and that must wait for the disk or a majority. They hear of the turn's writes
-    /// when it ends, so the client waits as long.
-    /// </summary>
+    /// <summary>Whether the session has a reply from the script's own turn, such as to a blocking pop, that must wait for the disk or a majority. Those get the turn's writes only when it ends, so the client must wait until then.</summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
         session.Output.Length > 0 && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));
 }

@@ -11,13 +11,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>A client of a data node: executes its batches on the keyspace's turn, and sends the replies or holds them until they are safe.</summary>
+/// <summary>A client connection of a data node. Executes its batches on the keyspace's turn, and sends the replies or holds them until their writes are durable.</summary>
 internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
-    /// <summary>A client that sends thousands of requests at once lets others in after so long.</summary>
+    /// <summary>A batch of thousands of requests yields to other clients after this time.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Requests between two looks at the clock.</summary>
+    /// <summary>The number of requests between two reads of the clock.</summary>
     private const int RequestsBetweenLooks = 64;
 
     private readonly ClientContext _context;
@@ -31,26 +31,26 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>See <see cref="DoubtOutput"/>.</summary>
     private bool _isInDoubt;
 
-    /// <summary>Where the requests of the batch begin that is being executed; -1: none is.</summary>
+    /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
     private int _executedFrom = -1;
 
     /// <summary>Takes over an accepted socket; see <see cref="Open"/>.</summary>
     public ClientConnection(ConnectedSocket socket, ClientContext context)
         : base(socket, context.Traffic, context.Keyspace, context.Round) => _context = context;
 
-    /// <summary>The session of this connection. Only there once the keyspace has taken note of the connection.</summary>
+    /// <summary>The session of this connection. Available only after the keyspace has registered the connection.</summary>
     public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
 
     /// <summary>Whether a replica of this node is at the other end.</summary>
     public bool IsReplica => _session is { Kind: SessionKind.Replica };
 
-    /// <summary>What is shown as both addresses of a client of the Unix socket, <c>path:0</c>; null: it has come by TCP.</summary>
+    /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
 
-    /// <summary>What the output of the running batch waits for.</summary>
+    /// <summary>The condition that the running batch's replies wait for.</summary>
     public ReplyWait NextReply { get; set; }
 
-    /// <summary>Called on the sending thread whenever everything queued has been sent: for a stream that feeds itself.</summary>
+    /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>
     public event Action? Drained;
 
     /// <inheritdoc/>
@@ -72,7 +72,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         _context.Desk.Announce(this);
 
-        // Not on the gateway's thread: it would run the keyspace, with everything that is told to it meanwhile, and a long script would keep the gateway from opening others.
+        // Post from a worker: the keyspace would run inline on the gateway's thread, and a long script would then block new connections.
         _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
@@ -98,7 +98,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         Deferred.End();
 
-        // Behind replies that wait for the disk nothing may be sent.
+        // Nothing may be sent while earlier replies wait for the disk.
         if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
             return;
         LogInByCertificate(turn.Engine, session, turn.NowMs);
@@ -113,12 +113,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // Nothing of it is about data, and the script's thread is the one that could release it.
+        // These replies contain no data, and only the script's thread could release them if they were held.
         SendNow();
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>Sends what the batch was answered, and receives on if that is left to this thread; both when the disk has it, if the answers must wait for that.</summary>
+    /// <summary>Sends the batch's replies and resumes receiving if that falls to this thread. If the replies must wait for durability, both steps are postponed.</summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -173,7 +173,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             CloseWhenSent();
     }
 
-    /// <summary>On the keyspace's turn: the replies that wait are answered by errors instead. A connection whose messages cannot be told from replies is closed.</summary>
+    /// <summary>Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called on the keyspace's turn.</summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -182,7 +182,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             DropHeld();
     }
 
-    /// <summary>On the keyspace's turn: it is unknown whether a majority has the writes that the held replies confirm.</summary>
+    /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called on the keyspace's turn.</summary>
     /// <param name="endsAnyway">Whether the connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
@@ -192,21 +192,18 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             FailHeld(CommitGate.UnknownOutcome);
     }
 
-    /// <summary>The later replies go too: the client would take them for the answers to its earlier requests.</summary>
+    /// <summary>Later replies are dropped too, or the client would match them to its earlier requests.</summary>
     private void DropHeld()
     {
         _held?.Drop();
         Session.Output.Clear();
     }
 
-    /// <summary>
-    /// On the keyspace's turn: the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail when it does, because a replica's
-    /// replies wait for no majority. Such output lies behind held replies, belongs to the running batch, or is sent when the turn ends.
-    /// </summary>
+    /// <summary>Called on the keyspace's turn when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail when it does, because a replica's replies do not wait for a majority. That is output queued behind held replies, of the running batch, or to be sent at the end of the turn.</summary>
     public void DoubtOutput() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
-    /// <summary>On the keyspace's turn: what the replies are about that were held back is safe.</summary>
+    /// <summary>Sends the held replies, now that their writes are durable. Called on the keyspace's turn.</summary>
     public void ReleaseHeld()
     {
         if (_held is not { IsWaiting: true } held)
@@ -222,7 +219,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         SendGuarded(held.Output);
 
-        // What came meanwhile may have to wait itself.
+        // Output written meanwhile may have to be held too.
         if (then == HeldReplies.Next.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
@@ -238,7 +235,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             FinishBatch();
     }
 
-    /// <summary>Whether the session's output may leave. If the lease has ended since the turn's writes, that is only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
+    /// <summary>Whether the session's output may be sent. If the lease has expired since the turn's writes, it may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
     public bool MayAnswer(KeyspaceTurn turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
@@ -251,18 +248,16 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             turn.Engine.Disconnect(_session);
     }
 
-    /// <summary>
-    /// On the keyspace's turn: sends what the session's output holds, unless that has to wait for the disk; a client that lets too much of it pile up is disconnected.
-    /// </summary>
-    /// <param name="isAfterWrite">Whether it was caused by a batch that wrote.</param>
-    /// <param name="isAboutData">Whether it may tell of data.</param>
+    /// <summary>Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called on the keyspace's turn.</summary>
+    /// <param name="isAfterWrite">Whether the output comes from a batch that wrote.</param>
+    /// <param name="isAboutData">Whether the output may reveal data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
     {
         if (PassOutput(isAfterWrite, isAboutData))
             SendNow();
     }
 
-    /// <summary>Whether the session has output that may leave now. Output that must wait is held.</summary>
+    /// <summary>Whether the session has output that may be sent now. Output that must wait is held.</summary>
     private bool PassOutput(bool isAfterWrite, bool isAboutData)
     {
         _sendsAtEnd = false;
@@ -271,7 +266,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return false;
         if (session.Kind == SessionKind.Replica)
         {
-            // A message that it subscribed to before it became a replica: it has no place in the stream.
+            // This is a message from a subscription made before the client became a replica. It must not enter the replication stream.
             session.Output.Clear();
             Close();
             return false;
@@ -315,7 +310,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return;
         }
 
-        // What a limit is about is the output before the network has taken its part: how much that is depends on the system.
+        // Apply the limit before sending, because the amount that the socket accepts depends on the system.
         var unsent = UnsentBytes + output.Length;
         if (OutputGuard.IsBeyondHardLimit(limit, unsent))
         {
@@ -329,7 +324,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             _turn!.Lagging.Add(this);
     }
 
-    /// <summary>On the keyspace's turn: whether it has more unsent output than its soft limit allows for long. Disconnects it when that has lasted too long.</summary>
+    /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called on the keyspace's turn.</summary>
     public bool IsStillLagging(KeyspaceTurn turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)
@@ -447,7 +442,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // After the reply, a router's client may publish at another shard. That message must not overtake these.
+        // After the reply, a router's client may publish on another shard. Send the pending messages first, so that the new one cannot overtake them.
         if (session.Router is not null && !_sendsAtEnd)
             turn.SendOutputs();
         if (MayAnswer(turn))
@@ -456,7 +451,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             Close();
     }
 
-    /// <summary>The batch goes on later: its replies leave now. False if the connection was closed instead, because the lease has ended.</summary>
+    /// <summary>Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.</summary>
     private bool TryAnswerSoFar(KeyspaceTurn turn, long before)
     {
         if (!MayAnswer(turn))
@@ -475,7 +470,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <inheritdoc/>
     protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);
 
-    /// <summary>What it waits for must not be given to nobody.</summary>
+    /// <summary>Unblock the client, so that an element it waits for is not popped for a closed connection.</summary>
     protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));
 
     /// <inheritdoc/>

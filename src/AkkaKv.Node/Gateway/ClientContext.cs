@@ -3,11 +3,11 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>What all client connections of a data node share.</summary>
-/// <param name="Keyspace">Executes their requests.</param>
+/// <summary>The services that all client connections of a data node share.</summary>
+/// <param name="Keyspace">Executes the clients' requests.</param>
 /// <param name="Gateway">Counts the connections.</param>
-/// <param name="Traffic">Counts their bytes.</param>
-/// <param name="Desk">Serves them during a long script.</param>
+/// <param name="Traffic">Counts the bytes sent and received.</param>
+/// <param name="Desk">Answers clients during a long script.</param>
 /// <param name="Clock">Measures turns and output limits.</param>
 /// <param name="Workers">Announce new connections to the keyspace.</param>
 /// <param name="Round">Gathers batches that arrive together.</param>

@@ -7,10 +7,10 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>A data node's RESP ports and Unix socket. Admits or refuses clients, and counts their connections.</summary>
 /// <param name="settings">Where to listen.</param>
-/// <param name="inForce">Which clients are served, and how many. CONFIG SET changes it on the keyspace's turn.</param>
+/// <param name="inForce">The current settings, which decide which and how many clients are admitted. CONFIG SET changes them on the keyspace's turn.</param>
 /// <param name="tls">The certificates of the TLS port.</param>
 /// <param name="network">Opens the ports.</param>
-/// <param name="context">What the connections share.</param>
+/// <param name="context">The services that the connections share.</param>
 /// <param name="log">The gateway's log.</param>
 internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientContext context, ILog log)
 {
@@ -50,7 +50,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
             log.Info("Ready to accept connections on {0}", open.Path);
     }
 
-    /// <summary>Serves a new client, or tells it why not.</summary>
+    /// <summary>Accepts a new client, or refuses it with an error.</summary>
     public void Admit(ConnectedSocket socket)
     {
         if (_connections.Count >= inForce.MaxClients)

@@ -8,13 +8,13 @@ internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspace
     public void Execute(KeyspaceTurn turn) => Connection.BeginIfAnnounced(turn);
 }
 
-/// <summary>A client will send no more, and is noticed although nothing is received from it.</summary>
+/// <summary>A client has closed its side of the connection. Detected even while the server is not reading from it.</summary>
 internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => turn.Engine.Closing.HangUp(Connection.Session);
 }
 
-/// <summary>A client has gone.</summary>
+/// <summary>A client's connection has closed.</summary>
 internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => Connection.End(turn);

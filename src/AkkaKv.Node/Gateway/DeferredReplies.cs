@@ -2,25 +2,22 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// The connections whose replies have passed all checks, stand in their send queues, and leave at the end of the <see cref="RequestRound"/>. They also leave before any other output of a client and
-/// before the engine closes a connection, so the order on the wire is that of execution. Used by the keyspace.
-/// </summary>
+/// <summary>The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestRound"/>. They are sent earlier before any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.</summary>
 internal sealed class DeferredReplies
 {
-    /// <summary>Longer output leaves at once, while it is in the caches.</summary>
+    /// <summary>Longer output is sent at once, while it is still in the CPU caches.</summary>
     public const int BytesMax = 16 * 1024;
 
     private readonly Queue<(ClientConnection Connection, bool NeedsLease)> _unsent = new();
     private readonly Queue<ClientConnection> _sent = new();
 
-    /// <summary>Whether the running batch may leave its replies here.</summary>
+    /// <summary>Whether the running batch may defer its replies.</summary>
     public bool AreTaken { get; set; }
 
-    /// <summary>The connection receives nothing until its replies have left: the end of its input would close it.</summary>
+    /// <summary>Defers a connection's replies. It does not receive until they are sent, because the end of its input would close it.</summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
-    /// <summary>Sends all. Safe inside a command.</summary>
+    /// <summary>Sends all deferred replies. Safe inside a command.</summary>
     public void Send()
     {
         while (_unsent.TryDequeue(out var next))
@@ -39,7 +36,7 @@ internal sealed class DeferredReplies
         }
     }
 
-    /// <summary>Sends all, lets their connections receive again, and takes no more.</summary>
+    /// <summary>Sends all deferred replies, lets their connections receive again, and stops deferring.</summary>
     public void End()
     {
         AreTaken = false;
@@ -58,7 +55,7 @@ internal sealed class DeferredReplies
         }
     }
 
-    /// <summary>As <see cref="End()"/>, but a defect at one connection leaves no other waiting.</summary>
+    /// <summary>Like <see cref="End()"/>, but an exception on one connection does not leave the others waiting.</summary>
     public void End(ITurns turns)
     {
         do

@@ -2,32 +2,32 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Replies of one connection that wait until what they are about is safe. The connection receives nothing meanwhile, so that there is one such group at a time.</summary>
+/// <summary>Replies of one connection that wait until the writes they depend on are durable. The connection receives nothing meanwhile, so it has at most one such group.</summary>
 internal sealed class HeldReplies
 {
-    /// <summary>What the connection does when they are sent.</summary>
+    /// <summary>The connection's next step after the held replies are sent.</summary>
     internal enum Next
     {
-        /// <summary>What it did anyway: its batch is not done.</summary>
+        /// <summary>Continue the unfinished batch.</summary>
         GoOn,
 
-        /// <summary>It receives the next requests.</summary>
+        /// <summary>Receive the next requests.</summary>
         Receive,
 
-        /// <summary>It closes.</summary>
+        /// <summary>Close the connection.</summary>
         Close,
     }
 
     /// <summary>The replies.</summary>
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether there are some.</summary>
+    /// <summary>Whether any replies are held.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>What comes after them.</summary>
+    /// <summary>The step to take after the replies are sent.</summary>
     public Next Then { get; set; }
 
-    /// <summary>Takes over what is to wait.</summary>
+    /// <summary>Starts holding the given output.</summary>
     public void Begin(OutputBuffer output)
     {
         output.MoveTo(Output);
@@ -35,14 +35,14 @@ internal sealed class HeldReplies
         Then = Next.GoOn;
     }
 
-    /// <summary>The wait is over; returns what comes after it.</summary>
+    /// <summary>Ends the hold and returns the next step.</summary>
     public Next End()
     {
         IsWaiting = false;
         return Then;
     }
 
-    /// <summary>The connection ends without them.</summary>
+    /// <summary>Discards the held replies; the connection closes next.</summary>
     public void Drop()
     {
         Output.Clear();

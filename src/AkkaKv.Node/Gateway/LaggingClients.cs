@@ -2,19 +2,16 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// The clients that have more unread output than their soft limit allows for long. They are looked at by the clock, because to who reads nothing little more may ever be sent. It belongs to the
-/// keyspace's turn.
-/// </summary>
+/// <summary>The clients whose unread output exceeds their soft limit. A timer checks them, because a client that does not read may never get more output to trigger a check. Used on the keyspace's turn.</summary>
 internal sealed class LaggingClients
 {
     private readonly HashSet<ClientConnection> _clients = [];
     private readonly List<ClientConnection> _looked = [];
 
-    /// <summary>The client is beyond its soft limit, or may be.</summary>
+    /// <summary>Tracks a client that exceeds, or may exceed, its soft limit.</summary>
     public void Add(ClientConnection client) => _clients.Add(client);
 
-    /// <summary>The limits have changed: anybody may be beyond them now.</summary>
+    /// <summary>Tracks all clients after the limits have changed, because any of them may now exceed its limit.</summary>
     public void AddAll(KeyspaceTurn turn)
     {
         foreach (var session in turn.Engine.Sessions.All)
@@ -24,7 +21,7 @@ internal sealed class LaggingClients
         }
     }
 
-    /// <summary>To be called several times a second: disconnects those whose time is over, and forgets those who have caught up.</summary>
+    /// <summary>Disconnects clients that have exceeded the soft limit for too long, and stops tracking those that have caught up. Called several times a second.</summary>
     public void Cron(KeyspaceTurn turn)
     {
         if (_clients.Count == 0)

@@ -17,5 +17,5 @@ public sealed record DataLoaded
 }
 
 /// <summary>The port is open.</summary>
-/// <param name="EndPoint">The real address, also where port 0 was asked for; null: there is only a Unix socket.</param>
+/// <param name="EndPoint">The bound address, with the actual port if port 0 was requested; null if there is only a Unix socket.</param>
 public sealed record Listening(IPEndPoint? EndPoint);

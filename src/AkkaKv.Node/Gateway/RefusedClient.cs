@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>A client of the TLS port that is not served: it is told why when the handshake is done, and disconnected.</summary>
+/// <summary>A refused client of the TLS port. It gets the error after the handshake, and is then disconnected.</summary>
 internal sealed class RefusedClient(ConnectedSocket socket, TrafficCounters traffic, IMailbox gateway) : TcpConnection(socket, traffic)
 {
     /// <summary>Sends the reply and ends the connection.</summary>

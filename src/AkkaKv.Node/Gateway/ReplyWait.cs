@@ -1,14 +1,14 @@
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>What a reply waits for before it is sent.</summary>
+/// <summary>The condition that a reply waits for before it is sent.</summary>
 internal enum ReplyWait
 {
-    /// <summary>Whatever its batch has read or written.</summary>
+    /// <summary>The commit of the data that the reply's batch has read or written.</summary>
     ByBatch,
 
-    /// <summary>Nothing, not even an fsync, unless its batch has touched data.</summary>
+    /// <summary>No wait, not even for an fsync, unless the reply's batch has touched data.</summary>
     None,
 
-    /// <summary>The commit of everything that was executed before it.</summary>
+    /// <summary>The commit of everything executed before the reply.</summary>
     AsWrite,
 }

@@ -7,21 +7,16 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. So the memory behind their keys is loaded
-/// together, and no system call evicts the engine's code from the caches between two commands.
-/// </summary>
-/// <remarks>
-/// Each batch still has its own turn, and its replies pass the same checks. A round never waits for input: it holds only what a socket thread has been told of already.
-/// </remarks>
+/// <summary>Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.</summary>
+/// <remarks>Each batch still has its own turn, and its replies pass the same checks. A round never waits for input: it includes only sockets that were already reported as readable.</remarks>
 internal sealed class RequestRound
 {
-    /// <summary>With more, the first buffers would leave the caches before they are used.</summary>
+    /// <summary>With more batches, the first buffers would drop out of the CPU caches before they are used.</summary>
     private const int BatchesMax = KeyPrefetch.KeysMax;
 
     private const int RequestsMax = 512;
 
-    /// <summary>After this time the replies leave, and other messages of the keyspace come before the remaining batches.</summary>
+    /// <summary>After this time the replies are sent, and other keyspace messages run before the remaining batches.</summary>
     private const long DurationMaxMs = 5;
 
     private readonly INetwork _network;
@@ -38,10 +33,10 @@ internal sealed class RequestRound
 
     public RequestRound(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
 
-    /// <summary>The replies that leave when the round ends. Only for the keyspace.</summary>
+    /// <summary>The replies that are sent when the round ends. Only the keyspace uses them.</summary>
     public DeferredReplies Replies { get; } = new();
 
-    /// <summary>Whether a batch that the calling thread has just parsed belongs in a round. It must not overtake those that are there.</summary>
+    /// <summary>Whether a batch that the calling thread has just parsed must join a round. It must not overtake batches already in one.</summary>
     /// <param name="mayWait">Whether it may wait while other sockets are read.</param>
     public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
 
@@ -54,7 +49,7 @@ internal sealed class RequestRound
             _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
         }
 
-        // Each thread asks for the end of its own round, so that none depends on another.
+        // Each socket thread schedules a post at the end of its own event loop iteration, so that no thread depends on another.
         if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
             Post();
     }
@@ -80,7 +75,7 @@ internal sealed class RequestRound
         long? begunAtMs = null;
         while (_taken.TryDequeue(out var connection))
         {
-            // The last reply has nothing to wait for.
+            // The last batch's replies need not be deferred.
             Replies.AreTaken = _taken.Count > 0;
             turns.Receive(connection);
             if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
@@ -92,7 +87,7 @@ internal sealed class RequestRound
             _keyspace.Post(this);
     }
 
-    /// <summary>While some are not posted, a socket thread is going to post them all.</summary>
+    /// <summary>If some batches are not posted yet, a socket thread will post them all.</summary>
     private bool HasPostedBatches()
     {
         lock (_gate)
@@ -108,7 +103,7 @@ internal sealed class RequestRound
         _keyspace.Post(this);
     }
 
-    /// <summary>A longer batch looks ahead by itself.</summary>
+    /// <summary>Prefetches the keys of single-request batches. A longer batch prefetches its own keys.</summary>
     private void LookAhead(CommandEngine engine)
     {
         var requests = new UpcomingRequests();

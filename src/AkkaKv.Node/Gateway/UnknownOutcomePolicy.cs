@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Decides how a client learns that its writes may or may not last: by an error, or by a disconnect.</summary>
+/// <summary>Decides how a client learns that the outcome of its writes is unknown: by an error, or by a disconnect.</summary>
 /// <remarks>
 /// Client libraries send their requests again after a disconnect, so a batch that must not run twice always gets errors. A repeatable batch is disconnected after EXEC or a blocking command, because
 /// job workers exit on such an error, and also when the connection is about to end.
@@ -22,11 +22,11 @@ internal static class UnknownOutcomePolicy
         session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.IsAboutData));
 
-    /// <summary>Without a quorum: the lease ended between a batch's writes and its replies, which become errors. False if the client is to be disconnected instead.</summary>
+    /// <summary>Replaces a batch's replies with errors, when the lease expired between its writes and its replies in a shard without a quorum. Returns false if the client must be disconnected instead.</summary>
     public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
         session is { Kind: SessionKind.Normal, Effects: RequestEffects.Unrepeatable, IsSubscribed: false, IsMonitor: false } && TryReplace(replies, LeaseEnded);
 
-    /// <summary>Puts an error in the place of each reply; false if that cannot be done, because there are messages among them that nobody asked for.</summary>
+    /// <summary>Replaces each reply with an error. Returns false if that is impossible because the output contains push messages.</summary>
     public static bool TryReplace(OutputBuffer replies, string error)
     {
         var count = 0;

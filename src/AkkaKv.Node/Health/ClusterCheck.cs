@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>What is wrong with the sentinels, the slot map, and the process that was asked.</summary>
+/// <summary>Finds problems with the sentinels, the slot map, and the process that answers the status request.</summary>
 internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
 {
     private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
@@ -12,7 +12,7 @@ internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
         ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
-    /// <summary>The process that was asked.</summary>
+    /// <summary>Checks the process that answers the status request.</summary>
     /// <param name="isDown">Whether an outage is known, which explains why a router is not ready.</param>
     public IEnumerable<Finding> CheckOwn(bool isDown)
     {

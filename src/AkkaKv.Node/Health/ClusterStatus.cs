@@ -5,39 +5,39 @@ namespace AkkaKv.Node.Health;
 /// <summary>The state of a cluster or a shard. The numbers are those of the metrics, and the exit codes of <c>akkakv status</c>.</summary>
 public enum HealthLevel
 {
-    /// <summary>It serves, and survives the next failure.</summary>
+    /// <summary>Serving, and able to survive the next failure.</summary>
     Healthy,
 
-    /// <summary>It serves, but something has failed or is unknown, or the next failure would stop it.</summary>
+    /// <summary>Serving, but something has failed or is unknown, or the next failure would cause an outage.</summary>
     Degraded,
 
     /// <summary>Some keys cannot be read or written.</summary>
     Down,
 }
 
-/// <summary>What a problem does to the health. The numbers match <see cref="HealthLevel"/>.</summary>
+/// <summary>A problem's effect on the health level. The numbers match <see cref="HealthLevel"/>.</summary>
 public enum Severity
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The problem does not affect the health level.</summary>
     Warning,
 
-    /// <summary>It is degraded.</summary>
+    /// <summary>The problem makes the cluster degraded.</summary>
     Degraded,
 
-    /// <summary>It is down.</summary>
+    /// <summary>The problem is an outage.</summary>
     Down,
 }
 
 /// <summary>The state of a data node or a sentinel.</summary>
 public enum ProcessState
 {
-    /// <summary>It does its work.</summary>
+    /// <summary>The process works normally.</summary>
     Ok,
 
-    /// <summary>It answers, but does not have all data.</summary>
+    /// <summary>The process answers, but does not have all data yet.</summary>
     Syncing,
 
-    /// <summary>It does not answer.</summary>
+    /// <summary>The process does not answer.</summary>
     Down,
 }
 
@@ -46,7 +46,7 @@ public sealed record ClusterStatus(
     HealthLevel Health, string Summary, string Node, string Version, long TimeMs, Problem[] Problems, Figures Totals, ZoneStatus[] Zones, ShardStatus[] Shards, SpareStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
 {
-    /// <summary>For a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
+    /// <summary>A copy for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.</summary>
     public ClusterStatus Redact()
     {
         var notice = new Problem(
@@ -56,7 +56,7 @@ public sealed record ClusterStatus(
     }
 }
 
-/// <summary>Something that is wrong now, and what to do. The command has one line for each process that needs it.</summary>
+/// <summary>A current problem and the advice for it. The command has one line for each affected process.</summary>
 public sealed record Problem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
     /// <summary>The beginning of the text, which names no process.</summary>
@@ -67,11 +67,11 @@ public sealed record Problem(string Kind, Severity Severity, string[] Shards, st
 /// <summary>Size and load of one master, or of all; null: unknown.</summary>
 public record Figures(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients)
 {
-    /// <summary>Nothing is known.</summary>
+    /// <summary>Figures with all values unknown.</summary>
     public static Figures Unknown { get; } = new(null, null, null, null, null, null);
 }
 
-/// <summary>A master with its replicas. Slots are pairs of a first and a last one.</summary>
+/// <summary>A master with its replicas. Each slot range is a pair of first and last slot.</summary>
 public sealed record ShardStatus(
     string Name, HealthLevel Health, int[][] Slots, int QuorumNodes, long? Epoch, int? SentinelQuorum, NodeSummary[] Nodes,
     long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? LatencyUs, long? Clients) : Figures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
@@ -82,20 +82,20 @@ public sealed record NodeSummary(string Address, string Zone, string Role, Proce
 /// <summary>A zone, and the shards that its loss would stop.</summary>
 public sealed record ZoneStatus(string Name, int Nodes, int NodesDown, int Masters, int Sentinels, string[] StopsShards);
 
-/// <summary>A data node that waits for a place.</summary>
+/// <summary>A data node that waits for a shard assignment.</summary>
 public sealed record SpareStatus(string Address, string Zone);
 
-/// <summary>A sentinel. Its address is empty if no other has ever heard it.</summary>
+/// <summary>A sentinel. Its address is empty if no other sentinel has ever had contact with it.</summary>
 public sealed record SentinelStatus(string Name, string Address, string Zone, ProcessState State);
 
-/// <summary>Slots on their way between two shards.</summary>
+/// <summary>A running slot move between two shards.</summary>
 public sealed record MoveStatus(string From, string To, int[][] Slots);
 
-/// <summary>A failover, or the latest of a shard's failed attempts with their number.</summary>
+/// <summary>A failover, or a shard's latest failed attempt together with the number of attempts.</summary>
 public sealed record FailoverStatus(string Shard, string From, string? To, bool Manual, string Outcome, long Epoch, long AgoMs, int Count, Operations.StepOutlook[] Steps);
 
 /// <summary>An event that a sentinel has published.</summary>
 public sealed record EventStatus(long AgoMs, string Name, string Text);
 
-/// <summary>The data node that was asked.</summary>
+/// <summary>The figures of the data node that answers the status request.</summary>
 public sealed record ProcessStatus(long? Keys, long? MemoryBytes, long? MaxMemoryBytes, long? RequestsPerSecond, long? Clients, long Hits, long Misses, long UptimeSeconds);

@@ -3,7 +3,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The health is that of the worst problem, and missing knowledge is a problem.</summary>
+/// <summary>Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The worst problem sets the health, and missing information counts as a problem.</summary>
 internal static class Diagnosis
 {
     public static ClusterStatus Of(StatusFacts facts)
@@ -28,7 +28,7 @@ internal static class Diagnosis
             facts.Own.Data is { } data ? Describe(new InfoLines(data.Info)) : null);
     }
 
-    /// <summary>No client misses a shard without slots.</summary>
+    /// <summary>A shard without slots serves no clients, so its outage only counts as degraded.</summary>
     private static IEnumerable<Finding> Check(SeenShard shard, SeenCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
         select shard.IsInUse || finding.Severity != Severity.Down ? finding : new Finding(
@@ -52,7 +52,7 @@ internal static class Diagnosis
             : $"{serving}, but {reason}.";
     }
 
-    /// <summary>A sum is unknown if one of its parts is, and there is no limit of memory if one master has none.</summary>
+    /// <summary>A sum is unknown if any of its parts is. The total memory limit is 0 (none) if any master has no limit.</summary>
     private static Figures Sum(ShardStatus[] shards)
     {
         var requests = Total(shard => shard.RequestsPerSecond);

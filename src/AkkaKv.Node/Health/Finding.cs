@@ -4,35 +4,35 @@ namespace AkkaKv.Node.Health;
 
 /// <summary>One occurrence of a problem. Those with the same kind, severity, headline and advice become one <see cref="Problem"/>.</summary>
 /// <param name="Kind">A stable name for programs.</param>
-/// <param name="Severity">What it does to the health.</param>
-/// <param name="Headline">What is wrong. Like the advice it names no address, because clients may see both without a login.</param>
-/// <param name="Advice">What to do, the safe way first.</param>
+/// <param name="Severity">The effect on the health level.</param>
+/// <param name="Headline">A short description of the problem. Like the advice it contains no address, because clients may see both without logging in.</param>
+/// <param name="Advice">The remedy, with the safe option first.</param>
 internal sealed record Finding(string Kind, Severity Severity, string Headline, string Advice)
 {
     private const int SubjectsMax = 3;
 
-    /// <summary>The shard that it affects.</summary>
+    /// <summary>The affected shard.</summary>
     public string? Shard { get; init; }
 
-    /// <summary>The process, shard or zone that has it.</summary>
+    /// <summary>The affected process, shard or zone.</summary>
     public string? Subject { get; init; }
 
-    /// <summary>Lines for a shell. None of them may lose data.</summary>
+    /// <summary>Suggested shell commands. None of them may lose data.</summary>
     public IReadOnlyList<string?> Commands { get; init; } = [];
 
-    /// <summary>The problems, the worst first.</summary>
+    /// <summary>Groups findings into problems, the worst first.</summary>
     public static Problem[] Group(IEnumerable<Finding> findings) =>
         [.. findings.GroupBy(one => (one.Kind, one.Severity, one.Headline, one.Advice)).Select(like => Join([.. like])).OrderByDescending(problem => problem.Severity)];
 
-    /// <summary>A call of redis-cli; null if the address is unknown.</summary>
+    /// <summary>A redis-cli command line; null if the address is unknown.</summary>
     public static string? RedisCli(string? address, params string[] words) =>
         HostPort.TryParse(address ?? "", out var target) ? $"redis-cli -h {Quote(target.Host)} -p {target.Port} {string.Join(' ', words.Select(Quote))}" : null;
 
-    /// <summary>A call of kubectl about the pod with this address; null if it is no pod's name.</summary>
+    /// <summary>A kubectl command line for the pod with this address; null if the address is not a pod's name.</summary>
     public static string? Kubectl(string address, string verb) =>
         HostPort.TryParse(address, out var target) && target.Host.Split('.') is [var pod, _, var space, "svc", ..] ? $"kubectl -n {Quote(space)} {verb} {Quote(pod)}" : null;
 
-    /// <summary>Other processes choose their own names, and an operator pastes them into a shell.</summary>
+    /// <summary>Quotes a word for the shell. Names come from other processes, and operators paste these commands.</summary>
     public static string Quote(string word) => word.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_' or ':')
         ? word
         : $"'{string.Concat(word.Where(letter => !char.IsControl(letter))).Replace("'", @"'\''", StringComparison.Ordinal)}'";

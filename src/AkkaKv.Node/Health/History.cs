@@ -10,10 +10,10 @@ internal static class History
 
     private const int EntriesMax = 100;
 
-    /// <summary>The same event within this time is taken for another sentinel's report of it.</summary>
+    /// <summary>Identical events within this time count as one event reported by several sentinels.</summary>
     private const long SameEventMs = 2_000;
 
-    /// <summary>All failed attempts of a shard are one entry.</summary>
+    /// <summary>Lists the failovers. All failed attempts of a shard are merged into one entry.</summary>
     public static FailoverStatus[] Failovers(StatusFacts facts)
     {
         var attempts =
@@ -42,6 +42,6 @@ internal static class History
         return [.. kept];
     }
 
-    /// <summary>By the sentinel's own clock, if it has told its time.</summary>
+    /// <summary>The age of an event, by the sentinel's own clock if it reported its time.</summary>
     private static long Ago(StatusFacts facts, SentinelOutlook view, long atUnixMs) => Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
 }

@@ -2,10 +2,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>What is wrong with one data node.</summary>
+/// <summary>Finds the problems of one data node.</summary>
 internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster cluster)
 {
-    /// <summary>Clients' buffers come and go, so a node that refuses writes can be seen just below its limit.</summary>
+    /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
     private const double Full = 0.99;
 
     private const double NearlyFull = 0.9;
@@ -66,7 +66,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
             : null;
     }
 
-    /// <summary>Open links survive a changed password, so nothing else shows this before the next failover.</summary>
+    /// <summary>Open links survive a password change, so nothing else reveals the mismatch before the next failover.</summary>
     private Finding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
         ? new("login_mismatch", Severity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a failover", "Give all nodes the same users and replication.master-password.")
         : null;
@@ -110,7 +110,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
         };
     }
 
-    /// <summary>A replica ignores its limit until it is promoted. With the master's limit it has the master's problem, which is reported already.</summary>
+    /// <summary>A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.</summary>
     private Finding? FindSmallReplica(double limit) =>
         (shard.HasQuorum ? shard.Counts(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster && (ofMaster == 0 || ofMaster > limit)
             ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master", "Give it as much memory as its master has.")

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Health;
 /// <summary>The views of all sentinels, merged into one.</summary>
 internal sealed class SeenCluster
 {
-    /// <summary>Two of the longest periods between hellos; <c>down-after</c> may be much longer.</summary>
+    /// <summary>The longest silence of a peer that counts as up: twice the longest hello interval. <c>down-after</c> may be much longer.</summary>
     private const long PeerSilenceMaxMs = 4_000;
 
     public SeenCluster(StatusFacts facts)
@@ -18,7 +18,7 @@ internal sealed class SeenCluster
         Sentinels = FindSentinels();
     }
 
-    /// <summary>Those of earlier releases count only if there are no others.</summary>
+    /// <summary>The sentinels' views. Views from earlier releases are used only if there are no others.</summary>
     public IReadOnlyList<SentinelOutlook> Views { get; }
 
     /// <summary>The view with the newest slot map; null if no sentinel has answered.</summary>
@@ -28,15 +28,15 @@ internal sealed class SeenCluster
 
     public IReadOnlyList<SeenSentinel> Sentinels { get; }
 
-    /// <summary>A sentinel that takes commands.</summary>
+    /// <summary>The address of a running sentinel, for suggested commands.</summary>
     public string? SentinelAddress => Sentinels.FirstOrDefault(sentinel => sentinel.IsUp)?.Process.Address;
 
-    /// <summary>The sentinels that vote about a shard, dead ones included.</summary>
+    /// <summary>The sentinels that vote on a shard, including those that are down.</summary>
     public List<SeenSentinel> VotersOf(SeenShard shard) => Sentinels.Any(sentinel => sentinel.IsDeclared)
         ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
         : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
 
-    /// <summary>How many more sentinels there are than a failover needs, after the loss of some.</summary>
+    /// <summary>The number of running sentinels beyond what a failover needs, not counting those that <paramref name="isLost"/> selects.</summary>
     public int CountSpareVotes(SeenShard shard, Func<SeenSentinel, bool>? isLost = null)
     {
         var voters = VotersOf(shard);
@@ -45,7 +45,7 @@ internal sealed class SeenCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>Of the views with the newest master the median counts, and of two the worse one: a single sentinel that is cut off does not make a shard look dead.</summary>
+    /// <summary>Picks the median of the views with the newest master, or the worse of two, so that one isolated sentinel does not make a shard look dead.</summary>
     private SeenShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new SeenShard(view))

@@ -5,13 +5,13 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>A data node as a sentinel sees it, with its INFO taken apart.</summary>
+/// <summary>A data node as a sentinel sees it, with its parsed INFO.</summary>
 internal sealed class SeenNode
 {
-    /// <summary>Sentinels ask anew before they answer, so an older INFO means that the node has not replied.</summary>
+    /// <summary>Sentinels refresh INFO before they answer, so an older INFO means that the node has not replied.</summary>
     private const long InfoAgeMaxMs = 5_000;
 
-    /// <summary>A node can count as down and still answer: a deposed master, or one whose disk fails.</summary>
+    /// <summary>The INFO age up to which a node marked as down still counts as answering, such as a deposed master or one with a failing disk.</summary>
     private const long JustHeardMs = 1_000;
 
     private static readonly InfoLines Nothing = new("");
@@ -43,21 +43,21 @@ internal sealed class SeenNode
 
     public bool CountsAsDown => Seen.State == "down";
 
-    /// <summary>Empty unless it is recent.</summary>
+    /// <summary>The node's INFO; empty unless it is recent.</summary>
     public InfoLines Info { get; }
 
-    /// <summary>The zone that it named last, however long ago.</summary>
+    /// <summary>The zone that the node last reported, however long ago.</summary>
     public string Zone { get; }
 
-    /// <summary>What it said last about its quorum, however long ago.</summary>
+    /// <summary>The node's last quorum report, however old.</summary>
     public QuorumReport? Quorum { get; }
 
-    /// <summary>How its quorum names it.</summary>
+    /// <summary>The node's name in its quorum.</summary>
     public string MemberName => Quorum?.Name ?? Address;
 
     public bool IsLoading => Info["loading"] == "1";
 
-    /// <summary>How many replicas it needs to take writes as a master. Redis and earlier releases only show that they need some.</summary>
+    /// <summary>How many replicas the node needs to accept writes as a master. Redis and earlier releases show only that they need some, which counts as 1.</summary>
     public long MinReplicas => Info.Integer("min_replicas_to_write") ?? (Info["min_slaves_good_slaves"].Length > 0 ? 1 : 0);
 
     public ProcessState State =>
@@ -69,7 +69,7 @@ internal sealed class SeenNode
     public static string Excerpt(string info) => string.Join("\r\n", info.Split("\r\n").Where(line =>
         line.IndexOf(':') is > 0 and var colon && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
 
-    /// <summary>The size and load in an INFO.</summary>
+    /// <summary>Reads the size and load figures from an INFO.</summary>
     public static Figures FiguresOf(InfoLines info) => info["used_memory"].Length == 0 ? Figures.Unknown : new(
         info["loading"] == "1" ? null : Count(info, "keys"), info.Integer("used_memory"), info.Integer("maxmemory"), info.Integer("instantaneous_ops_per_sec"),
         info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients"));

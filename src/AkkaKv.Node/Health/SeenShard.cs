@@ -15,7 +15,7 @@ internal sealed class SeenShard
         Master = nodes.Find(node => node.IsMaster) ?? new SeenNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. SeenNode.ReplicasIn(Master.Info)];
 
-        // A replica that has moved to another shard is listed here a little longer, and reports that shard's quorum.
+        // A replica that has moved to another shard stays listed here briefly, and reports its new shard's quorum.
         Members = nodes.Where(node => node.Quorum is not null)
             .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 
@@ -32,10 +32,10 @@ internal sealed class SeenShard
 
     public SeenNode Master { get; }
 
-    /// <summary>The master first.</summary>
+    /// <summary>The shard's nodes, the master first.</summary>
     public IReadOnlyList<SeenNode> Nodes { get; }
 
-    /// <summary>The nodes of its quorum; empty if it has none.</summary>
+    /// <summary>The members of the shard's quorum; empty if it has none.</summary>
     public IReadOnlyList<string> Members { get; }
 
     public bool HasQuorum => Members.Count > 0;
@@ -48,20 +48,20 @@ internal sealed class SeenShard
     /// <summary>Whether the view has the nodes' INFO, which sentinels of earlier releases do not send.</summary>
     public bool IsDetailed => Nodes.Any(node => node.Seen.Info is not null);
 
-    /// <summary>Its slots by the newest map; null in a cluster without shards.</summary>
+    /// <summary>The shard's slots in the newest map; null in a cluster without shards.</summary>
     public int[][]? Slots { get; set; }
 
-    /// <summary>Whether clients need it. A shard that is joining or leaving has no slots.</summary>
+    /// <summary>Whether clients depend on the shard. A shard that is joining or leaving has no slots.</summary>
     public bool IsInUse => Slots is not [];
 
-    /// <summary>How many members the master hears, itself included; null if it does not say.</summary>
+    /// <summary>How many members the master is in contact with, including itself; null if it does not report that.</summary>
     public int? Present => int.TryParse(Master.Info["quorum_nodes_present"].Split('/')[0], out var present) ? present : null;
 
-    /// <summary>Reads ranges with blanks between them.</summary>
+    /// <summary>Parses space-separated slot ranges.</summary>
     public static int[][] ParseSlots(string text) =>
         [.. text.Split(' ').Select(word => SlotRange.TryParse(word, out var range) ? new[] { range.First, range.Last } : null).OfType<int[]>()];
 
-    /// <summary>What a data node knows by itself: its master, or its replicas.</summary>
+    /// <summary>Builds the shard from a data node's own INFO, which names its master or its replicas.</summary>
     public static SeenShard OfOwn(string name, string address, string infoText)
     {
         var info = new InfoLines(infoText);
@@ -78,14 +78,14 @@ internal sealed class SeenShard
 
     public AttachedReplica? FindAttached(SeenNode node) => Array.Find(_attached, replica => replica.Address == node.Address);
 
-    /// <summary>Whether the data nodes that are well now could go on without some of them.</summary>
+    /// <summary>Whether the healthy data nodes could keep the shard serving without those that <paramref name="isLost"/> selects.</summary>
     public bool Survives(Func<SeenNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && Counts(node) && !isLost(node));
         return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Seen.IsPromotable);
     }
 
-    /// <summary>Whether <c>min-replicas-to-write</c> is still met without some nodes, whoever is the master then.</summary>
+    /// <summary>Whether <c>min-replicas-to-write</c> is still met after losing the selected nodes, whichever node is master then.</summary>
     public bool KeepsMinReplicas(Func<SeenNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && !isLost(node)).ToList();
@@ -104,7 +104,7 @@ internal sealed class SeenShard
             keys, memory, maxMemory, requests, latency, clients);
     }
 
-    /// <summary>The master's INFO has both offsets at one moment, but without a quorum replicas confirm only once a second. So the replica's own offset counts where it is further.</summary>
+    /// <summary>The replica's lag in bytes. The master's INFO has both offsets for one instant, but without a quorum replicas confirm only once a second, so the replica's own offset is used if it is larger.</summary>
     private long? LagOf(SeenNode node) =>
         node.State == ProcessState.Down ? null
         : node.IsMaster ? 0

@@ -14,7 +14,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
         from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<Finding>()
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
 
-    /// <summary>The first reason why clients are refused. The later ones follow from the earlier ones.</summary>
+    /// <summary>The first reason why clients are refused. Causes are checked before their consequences.</summary>
     private Finding? FindOutage()
     {
         if (Master.Seen.RefusesLogin)
@@ -42,7 +42,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
 
     private Finding? FindLostMajority()
     {
-        // A master that hears its majority serves, even if the sentinels do not reach the replicas.
+        // A master in contact with a majority serves, even if the sentinels cannot reach the replicas.
         if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
             return null;
         var running = shard.Nodes.Where(node => node.Answers && shard.Counts(node)).ToList();
@@ -55,7 +55,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
             };
         }
 
-        // A serving master brings the others up to date by itself, and a node that loads may turn out to have everything.
+        // A serving master brings the others up to date by itself, and a node that is loading may turn out to have all writes.
         var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
         if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
             return null;
@@ -83,7 +83,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
         if (shard.Present <= shard.Majority)
             return new("no_failover", Severity.Degraded, "The master hears only a bare majority of its data nodes", "Check the network between them.");
 
-        // For example, sentinels that all answer here but do not hear each other.
+        // This happens, for example, when all sentinels answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
             ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master", "Check the network between them. The command shows their reason.")
             {

@@ -3,22 +3,22 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>Everything that a <see cref="Diagnosis"/> is made from.</summary>
-/// <param name="Name">The name of the process that was asked.</param>
-/// <param name="NowUnixMs">Its time.</param>
-/// <param name="Own">What it is doing.</param>
-/// <param name="Views">What the sentinels see that have answered.</param>
+/// <summary>The input of a <see cref="Diagnosis"/>.</summary>
+/// <param name="Name">The name of the process that answers the status request.</param>
+/// <param name="NowUnixMs">The process's current time.</param>
+/// <param name="Own">The process's own report.</param>
+/// <param name="Views">The views of the sentinels that answered.</param>
 internal sealed record StatusFacts(string Name, long NowUnixMs, NodeReport Own, IReadOnlyList<SentinelOutlook> Views)
 {
-    /// <summary>Whether it belongs to a cluster whose masters need sentinels.</summary>
+    /// <summary>Whether the process belongs to a cluster whose masters need sentinels.</summary>
     public bool ExpectsSentinels { get; init; }
 
-    /// <summary>Whether it waits for <c>redis-cli --cluster create</c>.</summary>
+    /// <summary>Whether the process waits for <c>redis-cli --cluster create</c>.</summary>
     public bool AwaitsCluster { get; init; }
 
-    /// <summary>The shard of its data node; null if it has none.</summary>
+    /// <summary>The shard of the process's data node; null if it has none.</summary>
     public string? ShardName { get; init; }
 
-    /// <summary>The address of its data node.</summary>
+    /// <summary>The address of the process's data node.</summary>
     public HostPort Address { get; init; }
 }

@@ -16,10 +16,10 @@ public static class StatusJson
         Converters = { Words<HealthLevel>(), Words<Severity>(), Words<ProcessState>() },
     });
 
-    /// <summary>The document on one line.</summary>
+    /// <summary>Serialises the status as one line of JSON.</summary>
     public static string Write(ClusterStatus status) => JsonSerializer.Serialize(status, Types.ClusterStatus);
 
-    /// <summary>Null if the text is no such document.</summary>
+    /// <summary>Parses a status document; null if the text is not one.</summary>
     public static ClusterStatus? TryRead(string json)
     {
         try

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>What the loss of each zone would do, counting only the processes that are well now.</summary>
+/// <summary>Works out the effect of losing each zone, counting only the processes that are healthy now.</summary>
 internal sealed class ZoneCheck
 {
     private readonly SeenCluster _cluster;
@@ -46,7 +46,7 @@ internal sealed class ZoneCheck
             yield break;
         }
 
-        // Where the loss of a single process would stop the shard, that is reported already.
+        // Skip shards that the loss of a single process would stop: they are already reported.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
             if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
@@ -64,7 +64,7 @@ internal sealed class ZoneCheck
         : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
-    /// <summary>A failover needs the sentinels' quorum. A master that stays needs only their majority, and only for a lease.</summary>
+    /// <summary>A failover needs the sentinels' quorum. A surviving master needs only a majority of them, and only if it uses a lease.</summary>
     private bool LacksSentinels(SeenShard shard, string zone)
     {
         var voters = _cluster.VotersOf(shard);
@@ -73,7 +73,7 @@ internal sealed class ZoneCheck
             : shard.Master.Info["write_lease"].Length > 0 && voters.Count(voter => voter.IsUp && Of(voter) != zone) <= voters.Count / 2;
     }
 
-    /// <summary>Without a name the host is the zone. Where others have names, a process that was never heard probably has one too, which is unknown.</summary>
+    /// <summary>A process without a zone uses its host as the zone. But if others have zones, a process that never answered probably has one too, so its zone stays unknown.</summary>
     private string Of(string zone, string address, bool isHeard) =>
         zone.Length == 0 && (isHeard || !_hasNames) && HostPort.TryParse(address, out var parsed) ? parsed.Host : zone;
 }

@@ -2,25 +2,25 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Identity;
 
-/// <summary>Refuses sentinels and replicas of other clusters on a data node's RESP port, where an address that was given out again leads them.</summary>
+/// <summary>Refuses sentinels and replicas of other clusters on a data node's RESP port. They connect there when an address is reused.</summary>
 internal sealed class ClusterGuard(ILog log)
 {
     /// <summary>The end of every log line about a node of another cluster.</summary>
     public const string HowToMove =
         $"To move a node to another cluster on purpose, stop it and remove {ClusterRecordFile.Name} from its directory; its data may then be replaced by that cluster's";
 
-    /// <summary>The refused side tries again every second.</summary>
+    /// <summary>The minimum interval between log lines, because a refused peer retries every second.</summary>
     private const long LogEveryMs = 60_000;
 
     private long _logAt = long.MinValue;
 
-    /// <summary>What this node says about its cluster; see <see cref="ClusterIds"/>.</summary>
+    /// <summary>The cluster id that this node claims; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; } = "";
 
-    /// <summary>The error for a peer of another cluster; null: it is accepted.</summary>
-    /// <param name="peer">What the peer is: sentinel or replica.</param>
-    /// <param name="address">Where it connects from.</param>
-    /// <param name="clusterId">What it says about its cluster.</param>
+    /// <summary>The error for a peer of another cluster; null if the peer is accepted.</summary>
+    /// <param name="peer">The kind of peer: sentinel or replica.</param>
+    /// <param name="address">The peer's address.</param>
+    /// <param name="clusterId">The cluster id that the peer claims.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     public string? Refusal(string peer, string address, string clusterId, long now)
     {

@@ -9,10 +9,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Identity;
 
-/// <summary>
-/// What a data node or a sentinel remembers of its cluster: the id, which never changes once it is known, and on a data node the newest slot map. Owned by the node's
-/// actor. The file is written on another thread, so that no request and no failover waits for the disk.
-/// </summary>
+/// <summary>The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, and on a data node the newest slot map. Owned by the node's actor. The file is written on another thread, so that no request or failover waits for the disk.</summary>
 internal sealed class ClusterMemory
 {
     private readonly Machine _machine;
@@ -46,13 +43,13 @@ internal sealed class ClusterMemory
         }
     }
 
-    /// <summary>A write has ended.</summary>
+    /// <summary>Raised when a write of the file has ended.</summary>
     public event Action? Saved;
 
-    /// <summary>What the process knows; the disk may be behind.</summary>
+    /// <summary>The current record, which may not be on disk yet.</summary>
     public ClusterRecord Record { get; private set; }
 
-    /// <summary>What the keyspace and the sentinel of this process must know.</summary>
+    /// <summary>The update to send to this process's keyspace and sentinel.</summary>
     public ClusterRemembered Remembered => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
@@ -61,17 +58,17 @@ internal sealed class ClusterMemory
     /// <summary>Whether the id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
-    /// <summary>Whether a node with these settings remembers its cluster. A router has no directory.</summary>
+    /// <summary>Whether a node with these settings keeps a cluster record. A router does not, because it has no directory.</summary>
     public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) => settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
 
-    /// <summary>Waits for a running write, because the directory may next be put aside or opened again.</summary>
+    /// <summary>Waits for a running write, because the directory may be moved aside or reopened next.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
-    /// <summary>The announcement with what this process remembers.</summary>
+    /// <summary>Adds the recorded cluster id and slot map version to an announcement.</summary>
     public NodeAnnouncement Describe(NodeAnnouncement self) =>
         self with { ClusterId = Record.ClusterId, Witness = _witness is null ? null : _witness with { MapVersion = Record.Map?.Version ?? 0 } };
 
-    /// <summary>A process has announced itself.</summary>
+    /// <summary>Handles another process's announcement.</summary>
     public void Hear(NodeAnnouncement other, HostPort address, long now)
     {
         if (IsPending)
@@ -91,8 +88,8 @@ internal sealed class ClusterMemory
     /// <summary>The process at this address has left or was replaced.</summary>
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
-    /// <summary>To be called every second.</summary>
-    /// <param name="knowsSlots">Whether the sentinels have agreed on a slot map. A new id waits for it, because that waits for the data nodes of all shards.</param>
+    /// <summary>Resolves a pending cluster id and retries failed writes. Called every second.</summary>
+    /// <param name="knowsSlots">Whether the sentinels have agreed on a slot map. A new id is created only after that, because the map in turn waits for the data nodes of all shards.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     public void Tick(bool knowsSlots, long now)
     {
@@ -107,14 +104,14 @@ internal sealed class ClusterMemory
         Save();
     }
 
-    /// <summary>A sentinel has told a slot map. Returns false if this node has seen a newer one, or one of another history.</summary>
+    /// <summary>Records a slot map from a sentinel. Returns false if this node has seen a newer map, or one from a different history.</summary>
     public bool Accept(SlotMap map)
     {
         if (_witness is null)
             return true;
         if (Record.Map is { } known && !map.Follows(known))
         {
-            // A sentinel that is one step behind the others is no news.
+            // Do not warn about a sentinel that is just one version behind.
             if (_refusedVersion != map.Version && (map.Version != known.Version - 1 || !known.Follows(map)))
             {
                 _log.Warning(
@@ -167,7 +164,7 @@ internal sealed class ClusterMemory
         Save();
     }
 
-    /// <summary>The one write that is waited for: if this sentinel forgot an id that it has told, it could create a second one.</summary>
+    /// <summary>Creates a cluster id. This is the only synchronous write: a sentinel that forgot an id it had announced could create a second one.</summary>
     private void Create()
     {
         var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length) };

@@ -19,14 +19,11 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
 
     private readonly StateFile _file = new(disk, directory, Name);
 
-    /// <summary>The file.</summary>
+    /// <summary>The file's path.</summary>
     public string FilePath => _file.FilePath;
 
     /// <summary>Reads the record.</summary>
-    /// <param name="membership">
-    /// The cluster that redis-cli has put the node into, if any. Its random secret never changes and gives the id. A record with another id is left over from before the
-    /// operator removed the node's cluster-config-file, as one does with Redis to form a new cluster.
-    /// </param>
+    /// <param name="membership">The cluster that redis-cli has added the node to, if any. The id is derived from that cluster's random secret, which never changes. A record with a different id is left over from before the operator removed the node's cluster-config-file, which is how a new cluster is formed in Redis.</param>
     /// <exception cref="NodeStartException">The file is damaged or cannot be read.</exception>
     public ClusterRecord Read(ClusterMembership? membership)
     {
@@ -46,7 +43,7 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the record durably. Returns what went wrong, or null.</summary>
+    /// <summary>Replaces the record durably. Returns an error text, or null.</summary>
     public string? Write(ClusterRecord record)
     {
         try

@@ -10,20 +10,20 @@ namespace AkkaKv.Node.Identity;
 /// <param name="Addresses">Their addresses.</param>
 internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
 {
-    /// <summary>There are none.</summary>
+    /// <summary>The empty set.</summary>
     public static readonly ForeignNodes None = new([]);
 
-    /// <summary>Whether the process at this address is one of them.</summary>
+    /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
-    /// <summary>The same with or without this address.</summary>
+    /// <summary>A copy with this address added or removed.</summary>
     public ForeignNodes With(HostPort address, bool isForeign) => Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
-/// <summary>What the node's actor tells the keyspace and the sentinel of its own process about their cluster.</summary>
+/// <summary>An update of the cluster record, from the node's actor to the keyspace and the sentinel of the same process.</summary>
 /// <param name="ClusterId">See <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
-/// <param name="Foreign">Whose messages are to be dropped.</param>
+/// <param name="Foreign">The processes whose messages must be dropped.</param>
 internal sealed record ClusterRemembered(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork
 {
     /// <inheritdoc/>

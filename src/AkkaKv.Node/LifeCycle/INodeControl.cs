@@ -2,7 +2,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>What the actors of a node may ask of its life cycle. Safe from any thread.</summary>
+/// <summary>The life cycle operations that a node's actors may request. Safe from any thread.</summary>
 internal interface INodeControl
 {
     /// <inheritdoc cref="NodeLifeCycle.Stop"/>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Hears what becomes of a node. Calls come one at a time and must not block.</summary>
+/// <summary>Receives a node's life cycle events. Calls come one at a time and must not block.</summary>
 public interface INodeListener
 {
     /// <summary>The ports are open and the data are loaded. Not called if the start fails or the node is stopped first.</summary>
@@ -9,6 +9,6 @@ public interface INodeListener
     /// <summary>A signal asked the node to stop, but it keeps serving because data would be lost.</summary>
     void OnStopRefused(string reason);
 
-    /// <summary>Nothing of the node runs any more. This is the last call, also after a failed start.</summary>
+    /// <summary>The node has stopped completely. This is the last call, also after a failed start.</summary>
     void OnStopped(NodeStop outcome);
 }

@@ -24,22 +24,22 @@ internal interface INodeParts
     /// <summary>Waits until the data are loaded, if there are any.</summary>
     void AwaitData(Action loaded, Action<Exception> failed);
 
-    /// <summary>Begins the preparations that had to wait for the data.</summary>
+    /// <summary>Starts the warm-up work that had to wait for the data.</summary>
     void WarmUp();
 
-    /// <summary>Waits until the sentinels let the node stop. Only where they arrange the shards does that take time.</summary>
+    /// <summary>Waits until the sentinels allow the node to stop. This takes time only if they assign the shards.</summary>
     void AskToLeave(Action<LeaveVerdict> answered);
 
     /// <summary>Asks whether the node is a master with a replica that could take over.</summary>
     void FindSuccessor(Action<bool> answered);
 
-    /// <summary>Has the sentinels promote a replica.</summary>
+    /// <summary>Asks the sentinels to promote a replica.</summary>
     void HandOver(Action done);
 
-    /// <summary>Has the keyspace save its data and stop serving.</summary>
+    /// <summary>Asks the keyspace to save its data and stop serving.</summary>
     void Save(PrepareStop how, Action<StopAnswer> answered);
 
-    /// <summary>Has the router close its ports, and each client's connection when its requests are answered.</summary>
+    /// <summary>Asks the router to close its ports, and each client connection once its requests are answered.</summary>
     void Drain(Action drained);
 
     /// <summary>Leaves the cluster and ends all actors.</summary>

@@ -10,20 +10,20 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Routers learn of the successor a moment after the handover. A stopped node would leave what they still send unanswered, with an unknown outcome.</summary>
+    /// <summary>How long the node keeps running after a handover. Routers learn of the successor a moment later, and requests that they still send would otherwise have an unknown outcome.</summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A keyspace that has saved answers nothing more, so the router in its process may wait for replies that never come.</summary>
+    /// <summary>The drain timeout after the keyspace has saved. It answers nothing more then, so the router in its process may wait for replies that never come.</summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
     private NodeStop _outcome = new();
     private IDisposable? _timer;
 
-    /// <summary>Counts states and waits, so that the answer or timeout of an earlier one is ignored.</summary>
+    /// <summary>Incremented with each state and each wait, so that answers and timeouts of earlier ones are ignored.</summary>
     private int _step;
 
-    /// <summary>Safe from any thread.</summary>
+    /// <summary>The current state. Safe from any thread.</summary>
     public NodeState State => _state;
 
     private bool IsStopping => _state >= NodeState.Draining;
@@ -58,21 +58,21 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
             return;
         }
 
-        // A drain cannot be taken back, so it does not begin while a signal may still be refused.
+        // A drain cannot be undone, so it does not begin while the stop may still be refused.
         var isCutShort = _state == NodeState.Saving && timeout > DrainAfterSaveMax;
         Enter(NodeState.Draining);
         Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
         parts.Drain(InThisStep(StopData));
     }
 
-    /// <summary>Stops the node because it has another shard, or none.</summary>
+    /// <summary>Stops the node because its shard assignment has changed.</summary>
     public void Reassign(PlaceChange change)
     {
         _outcome = _outcome with { PlaceChange = change };
         Stop();
     }
 
-    /// <summary>Stops the node because it was put into a cluster by hand.</summary>
+    /// <summary>Stops the node because it was added to a manually created cluster.</summary>
     public void Join(ClusterMembership membership)
     {
         _outcome = _outcome with { Membership = membership };
@@ -91,7 +91,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
             End();
     }
 
-    /// <summary>The local actor system has ended. Unless the node asked for that it is a defect, and no actor is left that could save.</summary>
+    /// <summary>Handles the end of the local actor system. Unless the node requested it, this is a bug, and no actor is left to save the data.</summary>
     public void OnActorsEnded()
     {
         if (_state >= NodeState.Terminating)
@@ -118,7 +118,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
         Enter(NodeState.Leaving);
         parts.AskToLeave(verdict =>
         {
-            // The keyspace has given up its shard, so this counts even if a stop has overtaken the signal.
+            // The keyspace has given up its shard, so record that even if a forced stop has overtaken the signal.
             if (verdict == LeaveVerdict.GoForGood)
                 _outcome = _outcome with { PlaceChange = new PlaceChange(null) };
             if (_state != NodeState.Leaving)

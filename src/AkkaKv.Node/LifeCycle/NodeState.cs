@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>The states of one life of a node. A node that gets another shard or joins a cluster stops, and its process starts a new one.</summary>
+/// <summary>The states of a node from start to stop. A node that gets another shard or joins a cluster stops, and its process starts a new one.</summary>
 /// <remarks>
 /// <code>
 ///                                    signal
@@ -11,7 +11,7 @@ namespace AkkaKv.Node.LifeCycle;
 ///   stop or failed start, in any state above                         ↓
 ///   └───────────────────────────────────────────────────────────→ Draining → FinalHandover → FinalSave → Terminating → Stopped
 /// </code>
-/// A node passes over the states that concern a role which it does not have. A defect leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="Rejoining"/>.
+/// A node skips the states of roles that it does not have. An internal error leads from any state straight to <see cref="Terminating"/>. Membership in the cluster is independent of these states: see <see cref="Rejoining"/>.
 /// </remarks>
 public enum NodeState
 {
@@ -21,13 +21,13 @@ public enum NodeState
     /// <summary>Actors start and open their ports.</summary>
     Starting,
 
-    /// <summary>The data are loaded. Clients are answered LOADING.</summary>
+    /// <summary>The data are being loaded. Clients are answered LOADING.</summary>
     Loading,
 
     /// <summary>Clients are served.</summary>
     Serving,
 
-    /// <summary>After a signal, the node waits until other nodes have what only its shard has.</summary>
+    /// <summary>After a signal, the node waits until other nodes have any data that only its shard holds.</summary>
     Leaving,
 
     /// <summary>After a signal, a master lets a replica take over.</summary>
@@ -36,7 +36,7 @@ public enum NodeState
     /// <summary>After a signal, the data are saved. If that fails the node keeps serving.</summary>
     Saving,
 
-    /// <summary>The node will stop in any case. Its router answers what its clients have asked, and closes their connections.</summary>
+    /// <summary>The stop can no longer be refused. The router answers pending requests and closes its client connections.</summary>
     Draining,
 
     /// <summary>A master that still has a successor lets it take over.</summary>

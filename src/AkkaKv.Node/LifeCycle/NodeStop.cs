@@ -2,16 +2,16 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Why a node has stopped, and at what cost. With no property set it was asked to stop and has lost nothing.</summary>
+/// <summary>Why a node stopped, and whether it lost data. If no property is set, the stop was requested and nothing was lost.</summary>
 public sealed record NodeStop
 {
-    /// <summary>The node has another shard, or none, and is to be started again.</summary>
+    /// <summary>The new shard assignment with which the node must restart.</summary>
     public PlaceChange? PlaceChange { get; init; }
 
-    /// <summary>The node was put into this cluster by hand, and is to be started again.</summary>
+    /// <summary>The manually created cluster that the node was added to; the node must restart.</summary>
     public ClusterMembership? Membership { get; init; }
 
-    /// <summary>The reason for which data were lost.</summary>
+    /// <summary>Why data were lost; null if none were.</summary>
     public string? Unsaved { get; init; }
 
     /// <summary>The error that ended the node: a <see cref="NodeStartException"/> if it cannot run as configured, otherwise a defect.</summary>

@@ -2,22 +2,17 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>
-/// How many clients the process can serve: each takes a descriptor, and of those the system allows only so many (<c>ulimit -n</c>). As in Redis the limit is raised as far as the system
-/// lets it, and where that is not enough, it is <c>maxclients</c> that is lowered.
-/// </summary>
+/// <summary>Fits the client limit to the process's file descriptor limit (<c>ulimit -n</c>). As in Redis, the descriptor limit is raised as far as the system allows, and <c>maxclients</c> is lowered if that is not enough.</summary>
 internal static class OpenFileLimit
 {
-    /// <summary>
-    /// Descriptors that are not for clients. .NET keeps two for each assembly, some 110 in a small node; the rest is for files, replicas, sentinels and what else Redis reserves 32 for.
-    /// </summary>
+    /// <summary>Descriptors not available to clients. .NET keeps two per assembly, about 110 in a small node; the rest are for files, replicas, sentinels and the other uses for which Redis reserves 32.</summary>
     public const int Reserved = 256;
 
-    /// <summary>The <c>maxclients</c> with which a node starts that is to have <paramref name="wanted"/>.</summary>
+    /// <summary>The <c>maxclients</c> to start with: <paramref name="wanted"/>, or less if there are too few descriptors.</summary>
     /// <param name="process">The process whose limit counts.</param>
-    /// <param name="wanted">As configured.</param>
-    /// <param name="log">Where to say that it is less.</param>
-    /// <param name="socketsPerClient">Descriptors that each takes: a router has a connection to the master for each, too.</param>
+    /// <param name="wanted">The configured limit.</param>
+    /// <param name="log">Gets a warning if the limit is lowered.</param>
+    /// <param name="socketsPerClient">Descriptors per client. A router also needs a connection to the master for each client.</param>
     /// <exception cref="NodeStartException">There is no descriptor for a client.</exception>
     public static int FitAtStart(IProcess process, int wanted, ILog log, int socketsPerClient = 1)
     {
@@ -35,11 +30,11 @@ internal static class OpenFileLimit
         return possible;
     }
 
-    /// <summary>CONFIG SET maxclients: why it cannot be, or null.</summary>
+    /// <summary>Checks a value for CONFIG SET maxclients. Returns an error text, or null.</summary>
     public static string? Refuse(IProcess process, int wanted) => DescriptorsFor(process, wanted) is var possible && possible < wanted
         ? $"The operating system is not able to handle the specified number of clients, try with {possible}"
         : null;
 
-    /// <summary>How many of so many descriptors there are beside the reserved ones.</summary>
+    /// <summary>How many of the wanted descriptors are available in addition to the reserved ones.</summary>
     private static int DescriptorsFor(IProcess process, int wanted) => (int)(process.RaiseOpenFileLimit((long)wanted + Reserved) - Reserved);
 }

@@ -2,10 +2,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>A data node has another place among the shards. Whoever runs it writes that into the <see cref="PlaceFile"/> once it has stopped, and starts it anew.</summary>
-/// <param name="Place">Its shard; null: none any more.</param>
+/// <summary>A change of a data node's shard assignment. Once the node has stopped, its host writes the change to the <see cref="PlaceFile"/> and restarts it.</summary>
+/// <param name="Place">The new shard; null if the node is released.</param>
 public sealed record PlaceChange(DeclaredShard? Place)
 {
-    /// <summary>A user wants it so, and not the sentinels.</summary>
+    /// <summary>Whether an operator requested the change, rather than the sentinels.</summary>
     public bool IsWanted { get; init; }
 }

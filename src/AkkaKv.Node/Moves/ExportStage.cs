@@ -12,7 +12,7 @@ internal enum ExportStage
     /// <summary>Connects to the target, or waits before it tries again.</summary>
     Connecting,
 
-    /// <summary>The target removes what an earlier attempt has left.</summary>
+    /// <summary>The target removes keys left by an earlier attempt.</summary>
     Clearing,
 
     /// <summary>Asks the target whether it serves, and how much room it has.</summary>
@@ -27,7 +27,7 @@ internal enum ExportStage
     /// <summary>Sends the writes since the snapshot, until the target has nearly caught up.</summary>
     Following,
 
-    /// <summary>Requests are held until a replica of the target has everything.</summary>
+    /// <summary>Requests are held until a replica of the target has caught up.</summary>
     AwaitingReplica,
 
     /// <summary>Requests are held until the target confirms the end of the import.</summary>
@@ -39,6 +39,6 @@ internal enum ExportStage
     /// <summary>Asks the sentinels to remove the move from the slot map.</summary>
     Cancelling,
 
-    /// <summary>Nothing more happens.</summary>
+    /// <summary>The move has ended.</summary>
     Over,
 }

@@ -16,19 +16,19 @@ namespace AkkaKv.Node.Moves;
 /// <param name="startedAt">When the move began.</param>
 internal sealed class ExportState(long startedAt)
 {
-    /// <summary>The present stage.</summary>
+    /// <summary>The current stage.</summary>
     public ExportStage Stage { get; private set; }
 
     /// <summary>When to try again, and when to give up.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
-    /// <summary>How the move has ended; while it is <see cref="Cancelling"/>, how it will end unless the sentinels have completed it. Null before that.</summary>
+    /// <summary>The move's outcome. During <see cref="Cancelling"/>, the outcome it will have unless the sentinels have completed it. Null before that.</summary>
     public MoveOutcome? Outcome { get; private set; }
 
-    /// <summary>The last obstacle that the move has met; empty if there was none.</summary>
+    /// <summary>The last problem that the move ran into; empty if there was none.</summary>
     public string Problem { get; set; } = "";
 
-    /// <summary>The state as CLUSTER GETSLOTMIGRATIONS shows it, in Valkey's words.</summary>
+    /// <summary>The state's name in CLUSTER GETSLOTMIGRATIONS, the same as in Valkey.</summary>
     public string Name => Stage switch
     {
         < Copying => "connecting",
@@ -57,16 +57,16 @@ internal sealed class ExportState(long startedAt)
         _ => false,
     });
 
-    /// <summary>Gives the move up. It is over at once unless it is known to be in the slot map.</summary>
-    /// <exception cref="InvalidOperationException">It was given up already.</exception>
+    /// <summary>Abandons the move. It ends at once unless it is known to be recorded in the slot map.</summary>
+    /// <exception cref="InvalidOperationException">The move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
         Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.Succeeded);
         Outcome = outcome;
     }
 
-    /// <summary>Ends the move. It can succeed only after the sentinels were asked to complete it, which a cancellation may fail to overtake.</summary>
-    /// <exception cref="InvalidOperationException">It is over already, or cannot have succeeded.</exception>
+    /// <summary>Ends the move. It can succeed only after the sentinels were asked to complete it, even if a cancellation followed too late.</summary>
+    /// <exception cref="InvalidOperationException">The move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {
         Go(Over, now, isLegal: outcome is MoveOutcome.Succeeded ? Stage is Deciding or Cancelling : Stage is not Over);

@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// One CLUSTER MIGRATION IMPORT at its target: asks the source for a move, and then how it goes. It only watches, so losing it loses no data. What the source says of the end
-/// counts only when this node's slot map has no such move any more, because the sentinels may complete one whose source is gone.
-/// </summary>
+/// <summary>One CLUSTER MIGRATION IMPORT at the target: asks the source to start a move, then polls its status. It only observes, so losing it loses no data. The result from the source is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.</summary>
 internal sealed class ImportRequest
 {
     private const long AskEveryMs = 250;
@@ -23,21 +20,21 @@ internal sealed class ImportRequest
     private bool _isCancelWanted;
     private long _askAt;
 
-    /// <summary>Sends the request. It is never repeated: a source that has taken it may have finished, or been told to cancel.</summary>
+    /// <summary>Sends the request. It is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
     public ImportRequest(MoveHost host, SlotTask task)
     {
         (_host, _task) = (host, task);
         Call(OnRequested, [["CLUSTER", "EXPORTSLOTS", task.Id, task.To, .. task.Slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"])]]);
     }
 
-    /// <summary>For operators.</summary>
+    /// <summary>The task's status, for operators.</summary>
     public SlotTask Report => !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
 
     private bool IsOver => _task.EndedAtMs is not null;
 
     private bool IsMoving => _host.Cluster.View.Map?.Moves.Any(move => move.To == _task.To && move.HasAnyOf(_task.Slots)) == true;
 
-    /// <summary>Asks the source to cancel the move. Returns false if that is too late, or was asked already.</summary>
+    /// <summary>Asks the source to cancel the move. Returns false if it is too late, or cancellation was already requested.</summary>
     public bool Cancel()
     {
         if (IsOver || _isCancelWanted || _verdict is not null)
@@ -47,7 +44,7 @@ internal sealed class ImportRequest
         return true;
     }
 
-    /// <summary>To be called several times a second, and when the slot map changes.</summary>
+    /// <summary>Updates the task's state. Called several times a second, and when the slot map changes.</summary>
     public void Look()
     {
         if (IsOver || _host.Cluster.View.Map is not { } map)

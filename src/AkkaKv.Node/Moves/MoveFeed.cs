@@ -11,10 +11,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>What the new master of moving slots is sent over one connection: what all shards have in common, the keys as they are at one moment, then every write. Used on the keyspace's turn.</summary>
+/// <summary>Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used on the keyspace's turn.</summary>
 internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
 {
-    /// <summary>How many commands the other side may have before it, while keys are copied and while it is to become level.</summary>
+    /// <summary>The most unanswered commands at the target: during the copy, and for the target to count as caught up.</summary>
     private const long UnansweredMax = 100_000;
     private const long UnansweredMaxAtEnd = 500;
 
@@ -33,10 +33,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private long _dumped;
     private bool _hasSentIndexes;
 
-    /// <summary>Commands up to the last one of the copy. Each of these may bring hundreds of keys or elements.</summary>
+    /// <summary>The number of commands up to the last one of the copy. Each copy command may carry hundreds of keys or elements.</summary>
     private long _sentWithCopy;
 
-    /// <summary>Commands that the new master had not answered at the last <see cref="TakeReplies"/>.</summary>
+    /// <summary>Commands that the target had not answered at the last <see cref="TakeReplies"/>.</summary>
     public long Unanswered => _sentCommands - _answered;
 
     /// <summary>Commands that the target has yet to execute, sent or not.</summary>
@@ -45,56 +45,53 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     /// <summary>The reply to the last <see cref="Ask"/>, as RESP, once nothing is <see cref="Unanswered"/>.</summary>
     public string Answer => link.Replies.Kept;
 
-    /// <summary>What waits to be sent.</summary>
+    /// <summary>Bytes waiting to be sent.</summary>
     public long UnsentBytes => (_stream?.Output.Length ?? 0) + link.UnsentBytes;
 
     /// <summary>Keys that were copied so far.</summary>
     public long KeyCount { get; private set; }
 
-    /// <summary>Whether there is a write that was not sent.</summary>
+    /// <summary>Whether there are unsent writes.</summary>
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
-    /// <summary>Whether more was written to the slots than can be kept while they are copied.</summary>
-    /// <remarks>Writes that wait in the connection count, too. They are behind the copy there, which does not count, because one value may exceed the bound.</remarks>
+    /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
+    /// <remarks>Writes queued in the connection count too. The copy queued ahead of them does not, because a single value may exceed the limit.</remarks>
     public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
-    /// <summary>Whether the new master can take more keys now.</summary>
+    /// <summary>Whether the target can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
-    /// <summary>Whether the new master has nearly everything, so that it can have the rest within a moment.</summary>
+    /// <summary>Whether the target has nearly caught up, so that the rest takes only a moment.</summary>
     public bool IsNearlyLevel => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
 
-    /// <summary>How much may be written to the slots while their keys are copied. It is kept in memory until then, outside of what <c>maxmemory</c> counts.</summary>
+    /// <summary>The limit on writes buffered while the slots' keys are copied. This memory does not count towards <c>maxmemory</c>.</summary>
     /// <param name="maxMemory">The setting; 0: no limit.</param>
     /// <param name="systemMemory">The memory of the machine, or of the container.</param>
     public static long StreamBytesMax(long maxMemory, long systemMemory) =>
         Math.Clamp((maxMemory > 0 ? Math.Min(maxMemory, systemMemory) : systemMemory) / 4, StreamBytesFloor, StreamBytesCeiling);
 
-    /// <summary>Whether this connection and copy are still good for something; the reason if not.</summary>
+    /// <summary>Whether the connection and the copy are still usable; if not, gives the reason.</summary>
     public bool IsUsable(out string reason)
     {
         reason = link.IsClosed ? "the connection to the target has ended" : _stream is { IsBroken: true } ? "a database was flushed or swapped meanwhile" : "";
         return reason.Length == 0;
     }
 
-    /// <summary>Counts the replies that have come. Returns the first error among the new ones; null: there was none.</summary>
+    /// <summary>Counts the replies received. Returns the first error among the new ones, or null.</summary>
     public string? TakeReplies()
     {
         (_answered, var error) = link.Replies.Take();
         return error;
     }
 
-    /// <summary>Sends a request whose reply is wanted as <see cref="Answer"/>.</summary>
+    /// <summary>Sends a request whose reply becomes <see cref="Answer"/>.</summary>
     public void Ask(params ReadOnlySpan<string> request)
     {
         link.Replies.Keep(_sentCommands + 1);
         Send(request);
     }
 
-    /// <summary>
-    /// Sends a write that changes nothing. Only a master that serves accepts it, and with a quorum it answers when a majority has all that came before. IMPORTSLOTS alone proves neither, and is all
-    /// that the target gets of slots without keys.
-    /// </summary>
+    /// <summary>Sends a write that changes nothing. Only a serving master accepts it, and with a quorum the reply means that a majority has everything sent before. IMPORTSLOTS proves neither, and for empty slots the target would get no other command.</summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request.</summary>
@@ -106,7 +103,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         link.Send(output);
     }
 
-    /// <summary>From now on the keys as they are now can be copied, and writes are kept. False: there are too many snapshots already.</summary>
+    /// <summary>Takes a snapshot of the keys and starts buffering writes. Returns false if too many snapshots are running.</summary>
     public bool TryBeginCopy(bool gathersStrings)
     {
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
@@ -119,7 +116,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         foreach (var (first, last) in move.Slots)
             isMoving.AsSpan(first, last - first + 1).Fill(true);
 
-        // In import-mode the server that is being copied may still extend the life of a key that has expired here.
+        // In import-mode, the server being copied may still extend the TTL of a key that has expired here.
         var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
         _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
@@ -144,7 +141,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         return true;
     }
 
-    /// <summary>Sends what was written meanwhile; false if there was nothing, or the new master has enough to do and not everything has to go now.</summary>
+    /// <summary>Sends the buffered writes. Returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.</summary>
     public bool SendWrites(bool everything = false)
     {
         if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
@@ -157,7 +154,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         return true;
     }
 
-    /// <summary>Sends all that the target lacks, when nothing is written to the slots any more.</summary>
+    /// <summary>Sends all remaining data, after writes to the slots have stopped.</summary>
     public void SendRest()
     {
         SendWrites(everything: true);
@@ -166,10 +163,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         SendIndexes();
     }
 
-    /// <summary>Takes a piece of what is propagated here.</summary>
+    /// <summary>Buffers part of this node's propagated writes.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _stream?.Append(bytes);
 
-    /// <summary>What was propagated is whole.</summary>
+    /// <summary>Marks the end of a propagated command.</summary>
     public void EndOfCommand() => _stream?.EndOfCommand();
 
     /// <summary>Ends the connection and the copy.</summary>
@@ -181,7 +178,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         EndDump();
     }
 
-    /// <summary>All shards have the same scripts, functions, users and settings; one that is new has none yet.</summary>
+    /// <summary>Sends the scripts, functions, users and settings that all shards share, because a new shard has none yet.</summary>
     private void SendWhatIsCommon(bool replacesFunctions)
     {
         var engine = host.Engine;
@@ -207,10 +204,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         }
     }
 
-    /// <summary>
-    /// The target takes the definitions of search indexes if it has no slots, and has dropped its own by then. They are sent in any case, because an earlier release has to refuse keys that it
-    /// would not index.
-    /// </summary>
+    /// <summary>Sends the search index definitions. The target applies them only if it has no slots, and has dropped its own by then. They are always sent, so that an earlier release refuses keys that it would not index.</summary>
     private void SendIndexes()
     {
         var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());
@@ -223,7 +217,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         link.Send(output);
     }
 
-    /// <summary>A key of the moving slots that does not exist: its name has the move's random id.</summary>
+    /// <summary>Finds a nonexistent key in the moving slots; its name contains the move's random id.</summary>
     private string FindProbeKey()
     {
         Span<byte> tag = stackalloc byte[16];

@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>What the moves of slots use of their node.</summary>
+/// <summary>The node's services that slot moves use.</summary>
 internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, ReplicationController replication, WriteStreams streams)
 {
     public Machine Machine => context.Machine;
@@ -27,13 +27,13 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
     public ClusterState Cluster => engine.Cluster!;
 
-    /// <summary>What is propagated.</summary>
+    /// <summary>The node's propagated writes.</summary>
     public WriteStreams Streams => streams;
 
     /// <summary>The node's part in the quorum of its shard.</summary>
     public ShardQuorum Quorum => replication.Quorum;
 
-    /// <summary>The term in which this node serves as the master, always 0 without a quorum; null: it does not serve at this moment.</summary>
+    /// <summary>The term in which this node serves as master, always 0 without a quorum; null if it is not serving now.</summary>
     public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0
         : Quorum.AnswerableOffset >= 0 ? Quorum.Standing.Epoch : null;

@@ -2,13 +2,13 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The connection on which the keys of moving slots go to their new master.</summary>
+/// <summary>The connection from the source of a slot move to its target.</summary>
 /// <param name="connected">The socket.</param>
 /// <param name="traffic">Counts its bytes.</param>
-/// <param name="changed">Called, on any thread, when replies have come, everything has left, or the connection has ended.</param>
+/// <param name="changed">Called on any thread when replies arrive, the send queue drains, or the connection closes.</param>
 internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffic, Action changed) : TcpConnection(connected, traffic)
 {
-    /// <summary>What the other side has answered.</summary>
+    /// <summary>The target's replies.</summary>
     public MoveReplies Replies { get; } = new();
 
     /// <inheritdoc/>

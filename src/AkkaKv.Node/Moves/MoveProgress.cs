@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>When a move is tried again, and when it is given up. An attempt that only repeats what an earlier one did is no progress.</summary>
+/// <summary>Decides when a move is retried and when it is abandoned. An attempt that gets no further than an earlier one does not count as progress.</summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 /// <param name="startedAt">When the move began.</param>
 internal sealed class MoveProgress(long startedAt)
@@ -16,16 +16,16 @@ internal sealed class MoveProgress(long startedAt)
     private long _furthestAt = startedAt;
     private long _retryDelayMs = RetryDelayMinMs;
 
-    /// <summary>When the present attempt last did something useful.</summary>
+    /// <summary>When the current attempt last made progress.</summary>
     public long ActiveAt { get; private set; } = startedAt;
 
-    /// <summary>Whether the present attempt has been stuck for too long.</summary>
+    /// <summary>Whether the current attempt has been stuck for too long.</summary>
     public bool IsStalled(long now) => now - ActiveAt >= PatienceMs;
 
     /// <summary>The attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
     public void Worked(long now) => ActiveAt = now;
 
-    /// <summary>The attempt has come to a point. A later stage is further, and within a stage a larger amount.</summary>
+    /// <summary>Records the attempt's progress, which is compared by stage first and then by amount.</summary>
     public void Reached(int stage, long amount, long now)
     {
         var point = (stage, amount);
@@ -35,7 +35,7 @@ internal sealed class MoveProgress(long startedAt)
             (_furthest, _furthestAt, _retryDelayMs) = (point, now, RetryDelayMinMs);
     }
 
-    /// <summary>The attempt has failed. Returns the delay before the next one; null: there is to be none.</summary>
+    /// <summary>Records a failed attempt. Returns the delay before the next one, or null to give up.</summary>
     public long? Failed(long now)
     {
         if (now - _furthestAt >= PatienceMs)

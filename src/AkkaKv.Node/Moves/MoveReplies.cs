@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The replies on a <see cref="MoveLink"/>: their count, the first error, and the text of one reply that was asked for. The socket's thread writes and the keyspace's reads.</summary>
+/// <summary>The replies on a <see cref="MoveLink"/>: their count, the first error, and the text of one selected reply. Written by the socket's thread and read by the keyspace's.</summary>
 internal sealed class MoveReplies
 {
     private readonly Lock _lock = new();
@@ -15,10 +15,10 @@ internal sealed class MoveReplies
     private int _refusedLogins;
     private string? _error;
 
-    /// <summary>How many replies have come. Only <see cref="Take"/> tells whether they were successes.</summary>
+    /// <summary>The number of replies received. Only <see cref="Take"/> shows whether they were successes.</summary>
     public long Count => Volatile.Read(ref _count);
 
-    /// <summary>The reply that <see cref="Keep"/> named, as RESP, once it is counted.</summary>
+    /// <summary>The reply selected by <see cref="Keep"/>, as RESP, once it has arrived.</summary>
     public string Kept
     {
         get
@@ -35,7 +35,7 @@ internal sealed class MoveReplies
             _logins = count;
     }
 
-    /// <summary>Keeps the reply of this number, counted from 1, for the caller to judge even if it is an error.</summary>
+    /// <summary>Keeps the reply with this number, counted from 1, for the caller to inspect even if it is an error.</summary>
     public void Keep(long number)
     {
         lock (_lock)
@@ -45,7 +45,7 @@ internal sealed class MoveReplies
         }
     }
 
-    /// <summary>The count, and the first error among the counted replies that was not taken yet. They are read together, so that a refusal is never counted and missed.</summary>
+    /// <summary>Returns the reply count and the first error not yet returned. Both are read atomically, so that a counted error is never missed.</summary>
     public (long Count, string? Error) Take()
     {
         lock (_lock)
@@ -56,7 +56,7 @@ internal sealed class MoveReplies
         }
     }
 
-    /// <summary>Reads what has arrived; false if it is not RESP.</summary>
+    /// <summary>Reads the received bytes; false if they are not RESP.</summary>
     public bool Read(ReadOnlySpan<byte> bytes, ref int position)
     {
         lock (_lock)

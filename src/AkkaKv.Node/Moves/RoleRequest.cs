@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>A replica's request to its master for the role: <c>FAILOVER TO</c> this node, on a connection of its own.</summary>
+/// <summary>A replica's request for a handover: it sends its master <c>FAILOVER TO</c> itself, on a separate connection.</summary>
 internal static class RoleRequest
 {
     /// <summary>How long the master waits for this node to catch up before it resumes serving.</summary>
@@ -12,7 +12,7 @@ internal static class RoleRequest
 
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Sends it. Success shows in the roles, and a refusal in the log.</summary>
+    /// <summary>Sends the request. Success shows as a role change; a refusal is logged.</summary>
     public static void Send(MoveHost host, ShardNode master, ShardNode self)
     {
         var request = RespRequest.Of(

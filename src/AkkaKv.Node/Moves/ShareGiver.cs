@@ -2,15 +2,15 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>A master's part in the balance: finds the slots that are the part of its load which the sentinels ask for.</summary>
+/// <summary>A master's part in rebalancing: picks the slots that make up the share of its load that the sentinels want moved.</summary>
 /// <param name="host">The node.</param>
 /// <param name="move">Begins to move slots to a shard.</param>
 internal sealed class ShareGiver(MoveHost host, Action<IReadOnlyList<SlotRange>, string> move)
 {
-    /// <summary>So long commands are counted, at least.</summary>
+    /// <summary>The minimum time for which commands are counted per slot.</summary>
     private const long SurveyMs = 2_000;
 
-    /// <summary>So long the sentinels leave a shard alone that has found nothing to give.</summary>
+    /// <summary>How long the sentinels skip a shard that found no slots to move.</summary>
     private const long IndivisibleMs = 300_000;
 
     private (ShareToMove Share, LoadWeights Weights, long MapVersion, long DueAt)? _surveyed;
@@ -21,7 +21,7 @@ internal sealed class ShareGiver(MoveHost host, Action<IReadOnlyList<SlotRange>,
 
     private long Now => host.Now;
 
-    /// <summary>The sentinels ask for a share, by the slot map that this master knows, too.</summary>
+    /// <summary>Handles the sentinels' request to move a share, which was based on this master's current slot map.</summary>
     public void Give(ShareToMove share, long mapVersion)
     {
         if (share.Weights is not { } weights)
@@ -35,8 +35,8 @@ internal sealed class ShareGiver(MoveHost host, Action<IReadOnlyList<SlotRange>,
         }
     }
 
-    /// <summary>To be called several times a second.</summary>
-    /// <param name="mapVersion">The slot map by which something may be given; null: nothing may.</param>
+    /// <summary>Finishes a running survey. Called several times a second.</summary>
+    /// <param name="mapVersion">The current slot map version; null if no slots may move now.</param>
     public void Cron(long? mapVersion)
     {
         if (_surveyed is not var (share, weights, askedBy, dueAt))

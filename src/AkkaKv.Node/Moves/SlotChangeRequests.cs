@@ -19,7 +19,7 @@ internal sealed class SlotChangeRequests(MoveHost host, SlotMove move)
     /// <summary>Asks for a change of the newest slot map that this node knows.</summary>
     public void Ask(SlotChangeKind kind)
     {
-        // The sentinel that has made the last change needs one round less for the next one.
+        // Stay with the sentinel that made the last change, because it needs one round fewer for the next.
         if (kind == _kind && IsDue)
             _sentinel++;
         (_kind, _repeatAt) = (kind, host.Now + RepeatAfterMs);

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The moves of slots that this node has been told to make, one after the other, and the end of those that a former master of its shard has left behind.</summary>
+/// <summary>Runs this node's outgoing slot moves one at a time, and cancels moves that a former master of its shard left unfinished.</summary>
 internal sealed class SlotMover
 {
     private const int ReportsKept = 50;
@@ -31,11 +31,11 @@ internal sealed class SlotMover
     /// <summary>The tasks of CLUSTER MIGRATION.</summary>
     public SlotTasks Tasks { get; }
 
-    /// <summary>The moves that wait for their turn, the newest one first.</summary>
+    /// <summary>The queued moves, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Waiting =>
         [.. _waiting.Select(waiting => new SlotMoveReport(waiting.Move, waiting.AskedAtMs, waiting.AskedAtMs, "connecting", "", 0, 0, 0) { TaskId = waiting.TaskId }).Reverse()];
 
-    /// <summary>The moves that were begun, the newest one first.</summary>
+    /// <summary>The moves that have started, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Reports => [.. _transfers.Select(transfer => transfer.Report).Reverse()];
 
     private long Now => _host.Now;
@@ -44,23 +44,23 @@ internal sealed class SlotMover
 
     private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
 
-    /// <summary>The version of the slot map, while this is a master that serves and moves nothing.</summary>
+    /// <summary>The slot map's version while this node is a serving master with no running move; otherwise null.</summary>
     private long? VersionAtRest => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
-    /// <summary>Why this master gives no slots away; null: it does, or a move can wait for the lease that is about to come.</summary>
+    /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
     public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
 
-    /// <summary>Whether a slot is on its way, or waits for its turn.</summary>
+    /// <summary>Whether a slot is moving or queued to move.</summary>
     public bool IsMoving(int slot) => Cluster.View.Map?.MoveOf(slot) is not null || Current?.Move.Has(slot) == true || _waiting.Exists(waiting => waiting.Move.Has(slot));
 
-    /// <summary>The shard shall have no slots any more, or its share again.</summary>
+    /// <summary>Sets whether the shard is to be drained of all slots, or get its share again.</summary>
     public void Leave(bool leaves)
     {
         (_isLeaving, _loadAt) = (leaves, 0);
         _backOff.Clear();
     }
 
-    /// <summary>Begins to move slots to other shards. Returns why it cannot, or null.</summary>
+    /// <summary>Begins to move slots to other shards. Returns an error text, or null.</summary>
     public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false, string? taskId = null)
     {
         if (Refusal is { } refusal)
@@ -94,27 +94,27 @@ internal sealed class SlotMover
         return null;
     }
 
-    /// <summary>Asks this node's master for its role.</summary>
+    /// <summary>Asks this node's master to hand over its role.</summary>
     public void AskForRole(ShardNode master) => RoleRequest.Send(_host, master, Cluster.Self);
 
-    /// <summary>The sentinels want the load to be even: a part of this master's slots goes to another shard.</summary>
+    /// <summary>Moves some of this master's slots to another shard, as the sentinels request for rebalancing.</summary>
     public void GiveAway(ShareToMove share, long mapVersion)
     {
         if (share.From == Cluster.ShardName && mapVersion == VersionAtRest && _backOff.Allows(share.To, Now))
             _giver.Give(share, mapVersion);
     }
 
-    /// <summary>Ends what is not decided yet.</summary>
+    /// <summary>Cancels all moves that the sentinels are not yet deciding.</summary>
     public void Cancel()
     {
         _waiting.Clear();
         Current?.Cancel();
     }
 
-    /// <summary>Ends one move. Returns false if it is over, or being decided.</summary>
+    /// <summary>Cancels one move. Returns false if it is over, or the sentinels are deciding it.</summary>
     public bool Cancel(SlotMove move) => _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
 
-    /// <summary>Keeps one slot here, unless its move is being decided. The other slots of its move begin anew without it.</summary>
+    /// <summary>Cancels the move of one slot, unless the sentinels are deciding it. The move restarts with its other slots.</summary>
     public void Cancel(int slot)
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())
@@ -127,7 +127,7 @@ internal sealed class SlotMover
             _waiting.RemoveAt(index);
     }
 
-    /// <summary>The slot map or a shard's master may be another one.</summary>
+    /// <summary>Called when the slot map or a shard's master may have changed.</summary>
     public void ShardsChanged(bool isNewMap)
     {
         if (isNewMap && Cluster.View.Map is { } map)
@@ -136,7 +136,7 @@ internal sealed class SlotMover
         EndMovesLeftBehind();
     }
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Advances the moves and reports the load. Called several times a second.</summary>
     public void Cron()
     {
         _giver.Cron(VersionAtRest);

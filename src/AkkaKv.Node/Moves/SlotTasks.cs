@@ -38,7 +38,7 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
         _imports.Where(import => taskId is null || import.Report.Id == taskId).Count(import => import.Cancel())
         + Moves.Where(report => taskId is null || TaskOf(report).Id == taskId).Count(report => mover.Cancel(report.Move));
 
-    /// <summary>To be called several times a second, and when the slot map changes. Only the newest import can be under way.</summary>
+    /// <summary>Updates the newest import, the only one that can be running. Called several times a second, and when the slot map changes.</summary>
     public void Look() => _imports.LastOrDefault()?.Look();
 
     private static SlotTask TaskOf(SlotMoveReport report) => new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)

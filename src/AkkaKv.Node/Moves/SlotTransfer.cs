@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Moves;
 /// One move of slots to another shard, on the keyspace's turn. It has the sentinels record the move, makes attempts until one has delivered all keys (<see cref="TransferAttempt"/>), and asks the
 /// sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before that changes nothing.
 /// </summary>
-/// <remarks>Every step towards the handover is taken by a master that serves, in the term in which the move began (<see cref="SourceTerm"/>). Cancelling is safe for any master.</remarks>
+/// <remarks>Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceTerm"/>). Any master may safely cancel.</remarks>
 internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
@@ -35,7 +35,7 @@ internal sealed class SlotTransfer
     /// <summary>Begins the move, after the command that asked for it.</summary>
     /// <param name="host">The node.</param>
     /// <param name="move">The slots and their target.</param>
-    /// <param name="ended">Called when the move is over and has freed what it held.</param>
+    /// <param name="ended">Called when the move is over and has released its resources.</param>
     public SlotTransfer(MoveHost host, SlotMove move, Action<SlotTransfer> ended)
     {
         (_host, Move, _ended) = (host, move, ended);
@@ -52,10 +52,10 @@ internal sealed class SlotTransfer
     /// <inheritdoc cref="SlotMoveReport.TaskId"/>
     public string? TaskId { get; init; }
 
-    /// <summary>How the move has ended; null while it goes on.</summary>
+    /// <summary>The move's outcome; null while it is running.</summary>
     public MoveOutcome? Outcome => Stage == Over ? _state.Outcome : null;
 
-    /// <summary>For operators.</summary>
+    /// <summary>The move's status, for operators.</summary>
     public SlotMoveReport Report => new(
         Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent, _attempt?.UnsentBytes ?? 0, _pauseMs)
     {
@@ -79,11 +79,11 @@ internal sealed class SlotTransfer
         return true;
     }
 
-    /// <summary>The node is no longer a master. The next master ends what is left of the move.</summary>
+    /// <summary>Ends the move because the node is no longer a master. The next master cleans up the rest.</summary>
     public void RoleLost() =>
         End(new MoveOutcome.Failed($"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
 
-    /// <summary>There is a newer slot map.</summary>
+    /// <summary>Handles a newer slot map.</summary>
     public void OnMap(SlotMap map)
     {
         var isUnderWay = map.Moves.Contains(Move);
@@ -113,7 +113,7 @@ internal sealed class SlotTransfer
         }
     }
 
-    /// <summary>To be called several times a second.</summary>
+    /// <summary>Checks the timeouts and advances the move. Called several times a second.</summary>
     public void Tick()
     {
         if (Stage == Over || (Stage != Cancelling && !MayGoOn()))
@@ -136,7 +136,7 @@ internal sealed class SlotTransfer
             Advance();
     }
 
-    /// <summary>Whether a step may be taken now. Gives the move up if none ever may.</summary>
+    /// <summary>Whether the move may take a step now. Abandons it if it can never continue.</summary>
     private bool MayGoOn()
     {
         if (_isCancelWanted)
@@ -243,7 +243,7 @@ internal sealed class SlotTransfer
         Release(outcome);
     }
 
-    /// <summary>The requests that have waited are answered first; the rest can wait for the next turn.</summary>
+    /// <summary>Answers the held requests first; the cleanup can wait for the next turn.</summary>
     private void Release(MoveOutcome outcome)
     {
         _host.Engine.Slots.SetOwnMove(null, _host.NowMs);

@@ -1,26 +1,23 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// The term in which a master gives slots away. Only a master that serves is known to have every acknowledged write, and only within one term is it certain that no other master has accepted writes since
-/// the copy began.
-/// </summary>
+/// <summary>Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that no other master has accepted writes since the copy began.</summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 internal sealed class SourceTerm
 {
     /// <summary>How long a move waits for its master to serve again. A lease that lapses on a busy machine is renewed sooner.</summary>
     public const long PauseMaxMs = 10_000;
 
-    /// <summary>Why a master that does not serve moves no slots.</summary>
+    /// <summary>The error text for a master that cannot move slots because it is not serving.</summary>
     public const string NotServing = "this master does not serve its shard (it has no lease, or does not know that it has every acknowledged write); start the shard's other nodes and check the sentinels";
 
     private long? _term;
     private long? _pausedSince;
 
-    /// <summary>Why the move has to be given up; null: it need not be.</summary>
+    /// <summary>Why the move must be abandoned; null if it may continue.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>Whether the move may take a step now. If not, it waits, unless there is a <see cref="Failure"/>.</summary>
-    /// <param name="servingTerm">The term in which the master serves at this moment; null: it does not serve.</param>
+    /// <param name="servingTerm">The term in which the master serves now; null if it is not serving.</param>
     /// <param name="now">The time.</param>
     public bool Allows(long? servingTerm, long now)
     {

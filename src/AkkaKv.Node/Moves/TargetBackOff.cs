@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Keeps automatic moves away from a shard to which a move has failed, for twice as long after each failure. Moves that an operator asks for do not wait.</summary>
+/// <summary>Delays automatic moves to a shard after a move to it has failed, doubling the delay with each failure. Moves requested by an operator are not delayed.</summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 internal sealed class TargetBackOff
 {
@@ -22,6 +22,6 @@ internal sealed class TargetBackOff
     /// <summary>A move to the shard has succeeded.</summary>
     public void Succeeded(string shardName) => _failed.Remove(shardName);
 
-    /// <summary>An operator asks for another try, and may have removed the cause.</summary>
+    /// <summary>Clears all delays, because an operator has asked for another try and may have fixed the cause.</summary>
     public void Clear() => _failed.Clear();
 }

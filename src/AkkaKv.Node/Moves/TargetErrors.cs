@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Tells the errors of a move's target that another attempt would meet again from those that pass, as they do after a failover.</summary>
+/// <summary>Classifies the errors of a move's target as permanent or transient, such as those during a failover.</summary>
 internal static class TargetErrors
 {
     private const string LoginAdvice = "check masteruser and masterauth at this node";
@@ -18,6 +18,6 @@ internal static class TargetErrors
         ("ERR DB index", "the target needs as many databases as this node"),
     ];
 
-    /// <summary>What an operator has to do before a move can succeed; null: the error may pass by itself.</summary>
+    /// <summary>The advice for an operator if the error is permanent; null if it may be transient.</summary>
     public static string? AdviceFor(string error) => Array.Find(Lasting, known => error.StartsWith(known.Prefix, StringComparison.Ordinal)).Advice;
 }

@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>What the target of a move says of itself before anything is copied.</summary>
-/// <param name="RoomBytes">How much it can take before it refuses writes; null: it has no limit.</param>
-/// <param name="HasQuorum">Whether its replies say that a majority of its shard has a write.</param>
+/// <summary>The target's free memory and quorum mode, read from its INFO before a slot move copies anything.</summary>
+/// <param name="RoomBytes">The bytes that the target can take before it refuses writes; null if it has no limit.</param>
+/// <param name="HasQuorum">Whether a reply from the target means that a majority of its shard has the write.</param>
 internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
 {
     /// <summary>Reads the reply to <c>INFO memory replication keyspace</c>.</summary>
@@ -25,7 +25,7 @@ internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
         long Number(string name) => long.TryParse(fields.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Why keys of this size cannot move there; null: they fit.</summary>
+    /// <summary>Why keys of this total size do not fit on the target; null if they fit.</summary>
     public string? Refusal(long bytes) => bytes > RoomBytes
         ? string.Create(CultureInfo.InvariantCulture, $"the slots take {bytes} bytes, and the target has room for {RoomBytes}; raise its maxmemory, or move fewer slots")
         : null;

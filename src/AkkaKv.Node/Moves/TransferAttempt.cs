@@ -45,7 +45,7 @@ internal sealed class TransferAttempt
         Enter(Clearing);
     }
 
-    /// <summary>What waits to be sent.</summary>
+    /// <summary>Bytes waiting to be sent.</summary>
     public long UnsentBytes => _feed.UnsentBytes;
 
     private long Now => _host.Now;
@@ -53,7 +53,7 @@ internal sealed class TransferAttempt
     /// <summary>Takes the next step if the target is ready for it. Returns null while the attempt goes on.</summary>
     public AttemptResult? Advance()
     {
-        // A target may say why before it hangs up.
+        // Read replies first: the target may have sent an error before it closed the connection.
         if (_feed.TakeReplies() is { } error)
             return OnError(error);
         if (!_feed.IsUsable(out var reason))
@@ -75,7 +75,7 @@ internal sealed class TransferAttempt
         };
     }
 
-    /// <summary>Takes a piece of what this node propagates.</summary>
+    /// <summary>Buffers part of this node's propagated writes.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _feed.Append(bytes);
 
     /// <summary>The propagated command is complete.</summary>
@@ -107,7 +107,7 @@ internal sealed class TransferAttempt
     {
         var reason = $"the target says: {error}";
 
-        // The target has not heard of the move yet, or has something left of an earlier one.
+        // The target does not know of the move yet, or still has keys from an earlier one.
         if (_state.Stage == Clearing && error.StartsWith("TRYAGAIN", StringComparison.Ordinal))
         {
             (_state.Problem, _isStartRefused) = (reason, true);
@@ -134,7 +134,7 @@ internal sealed class TransferAttempt
 
     private AttemptResult? Check()
     {
-        // A user without INFO can still move slots. A full target then shows by its OOM.
+        // A user without permission for INFO can still move slots. A full target then answers OOM.
         _target = _feed.Answer.StartsWith('-') ? new TargetFacts(RoomBytes: null, _host.Quorum.IsOn) : TargetFacts.Read(_feed.Answer);
         if (_target.Refusal(_host.Engine.Store.UsedMemory) is null)
         {
@@ -205,7 +205,7 @@ internal sealed class TransferAttempt
     {
         _feed.SendWrites();
 
-        // Passing writes on is progress only while the target gains on the writers.
+        // Forwarding writes counts as progress only while the target's backlog shrinks.
         _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
         if (Now < _history.HandOverFrom)
         {
@@ -217,7 +217,7 @@ internal sealed class TransferAttempt
         }
         else if (Now - _catchUpSince >= CatchUpMs)
         {
-            // Writers are faster than the target: they wait every other moment.
+            // Writers are faster than the target, so hold their requests during every other interval.
             _host.HoldRequests(!_host.Cluster.IsHolding);
             _pacer.TickAfter(ThrottleMs);
         }
@@ -231,7 +231,7 @@ internal sealed class TransferAttempt
         _history.HeldSince = Now;
         _feed.SendRest();
 
-        // With a quorum the target's replies say that a majority has everything; otherwise one replica must have it, if there is one.
+        // With a quorum, the target's replies prove that a majority has all data. Without one, a replica must confirm it, if there is one.
         if (!_target.HasQuorum && _host.Cluster.View.Find(_move.To)?.Replicas.Any(replica => !replica.IsDown) == true)
         {
             _feed.Ask("WAIT", "1", "500");

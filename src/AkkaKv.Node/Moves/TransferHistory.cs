@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>What the attempts of one move leave to later attempts and to the move's report. Time is monotonic milliseconds.</summary>
+/// <summary>The state of a slot move that outlives one attempt, for later attempts and the move's report. Time is monotonic milliseconds.</summary>
 internal sealed class TransferHistory
 {
     /// <summary>Whether the target has refused MSET, which may be renamed there or not allowed to this node's user.</summary>

@@ -2,14 +2,14 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Gets a move its next turn at the keyspace, and leaves time for clients between the pieces of a copy.</summary>
+/// <summary>Schedules a move's turns on the keyspace, leaving time for clients between the pieces of a copy.</summary>
 /// <param name="host">The node.</param>
 /// <param name="state">The move's state.</param>
-/// <param name="step">Goes on with the present attempt.</param>
-/// <param name="tick">Does that too, after it has checked the move's timeouts.</param>
+/// <param name="step">Advances the current attempt.</param>
+/// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
 internal sealed class TransferPacer(MoveHost host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>About as long as a piece takes. Two masters that copy at full speed leave a small machine no processor for their clients.</summary>
+    /// <summary>The pause between two pieces, about as long as one takes. On a small machine, two masters copying at full speed would leave no processor time for clients.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
 
     private int _isRequested;
@@ -18,7 +18,7 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
     private volatile bool _rests;
 
     /// <summary>Requests a turn. Safe from any thread.</summary>
-    /// <remarks>A worker posts the message: a thread that brings a client's request executes all that is in the mailbox, and would be kept from its other clients.</remarks>
+    /// <remarks>A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.</remarks>
     public void RequestTurn()
     {
         if (Interlocked.Exchange(ref _isRequested, 1) != 0)
@@ -29,8 +29,8 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
             host.Machine.Workers.Run(this);
     }
 
-    /// <summary>Requests a turn for a timeout that ends before the next cron, in place of the one requested before.</summary>
-    /// <remarks>A turn that finds the move still waiting requests the next. If the earlier requests stayed, every write and every cron would add a timer that repeats for as long as the move waits.</remarks>
+    /// <summary>Requests a turn for a timeout that ends before the next cron. Replaces the previous such request.</summary>
+    /// <remarks>A turn that finds the move still waiting requests the next. If earlier requests stayed active, every write and every cron would add a timer that repeats while the move waits.</remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

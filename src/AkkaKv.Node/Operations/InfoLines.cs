@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>INFO's text taken apart.</summary>
+/// <summary>A parsed INFO reply.</summary>
 public sealed class InfoLines
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -25,26 +25,26 @@ public sealed class InfoLines
         Lines = lines;
     }
 
-    /// <summary>All lines, with the section that each stands in.</summary>
+    /// <summary>All lines, each with its section.</summary>
     public IReadOnlyList<(string Section, string Name, string Value)> Lines { get; }
 
-    /// <summary>The value of a field; empty if there is no such one.</summary>
+    /// <summary>The value of a field; empty if it is missing.</summary>
     public string this[string name] => _values.GetValueOrDefault(name, "");
 
-    /// <summary>The value of a field as a number; 0 if it is none.</summary>
+    /// <summary>The value of a field as a number; 0 if it is not a number.</summary>
     public double Number(string name) => NumberOf(this[name]);
 
-    /// <summary>The value of a field as a whole number; null if it is none.</summary>
+    /// <summary>The value of a field as an integer; null if it is not one.</summary>
     public long? Integer(string name) => long.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    /// <summary>The address that the values of two fields are.</summary>
+    /// <summary>The address formed by a host field and a port field.</summary>
     public HostPort Address(string host, string port) => new(this[host], (int)Number(port));
 
     /// <summary>The parts of a value like <c>keys=1,expires=0</c>.</summary>
     public static Dictionary<string, string> Parts(string value) =>
         value.Split(',').Select(part => part.Split('=', 2)).Where(part => part.Length == 2).DistinctBy(part => part[0]).ToDictionary(part => part[0], part => part[1], StringComparer.Ordinal);
 
-    /// <summary>A number; <c>ok</c> and <c>up</c> are 1, other words 0.</summary>
+    /// <summary>Parses a number; <c>ok</c> and <c>up</c> count as 1, other words as 0.</summary>
     public static double NumberOf(string value) =>
         double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : value is "ok" or "up" ? 1 : 0;
 }

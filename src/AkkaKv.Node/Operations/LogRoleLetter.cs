@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.Operations;
 
-/// <summary>
-/// The letter behind the process id in Redis's log lines, which tells what the process is at that moment: M master, S replica, X sentinel. Ours
-/// has one more, R for a router. It belongs to the process as its log does; whoever knows of a change of role sets it.
-/// </summary>
+/// <summary>The role letter after the process id in Redis's log lines: M master, S replica, X sentinel. AkkaKv adds R for a router. Like the log it is process-wide, and is set on each role change.</summary>
 public static class LogRoleLetter
 {
     private static volatile char _current = 'M';

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>Whether a node can do its work now; whoever sends it clients wants to know.</summary>
+/// <summary>Decides whether a node is ready for clients, for load balancers and readiness probes.</summary>
 public static class NodeHealth
 {
     /// <summary>Why the node is not ready, or null if it is. A rolling update stops the next node as soon as this one is ready.</summary>
@@ -26,7 +26,7 @@ public static class NodeHealth
             : null;
     }
 
-    /// <summary>Why a router is not ready, or null. One shard that is down is no reason: it would take all routers out of service at once, and the other shards with them.</summary>
+    /// <summary>Why a router is not ready, or null. One shard being down does not count: that would take all routers out of service at once, and the healthy shards with them.</summary>
     public static string? RouterProblem(RouterReport router, bool isStopping) =>
         isStopping ? "is stopping"
         : router.Masters.FirstOrDefault(master => master.Master is null) is { Name: { } unknown } ? $"no sentinel has said where the master {unknown} is"

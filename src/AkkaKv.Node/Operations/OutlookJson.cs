@@ -4,12 +4,12 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>A whole <see cref="SentinelOutlook"/> as JSON, for nodes with other records. It is a superset of what <see cref="SentinelViewWriter"/> and earlier releases write.</summary>
+/// <summary>Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for nodes with a different version of the records. The format is a superset of the one that <see cref="SentinelViewWriter"/> and earlier releases write.</summary>
 internal static class OutlookJson
 {
     public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookTypes.Default.SentinelOutlook));
 
-    /// <summary>Null if it is no sentinel's view.</summary>
+    /// <summary>Parses a sentinel's view; null if the JSON is not one.</summary>
     public static SentinelOutlook? TryRead(SentinelView view)
     {
         try

@@ -6,54 +6,51 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>What a sentinel sees, for the page that any node of the cluster shows. Nothing secret is in it.</summary>
-/// <remarks>
-/// These records travel by Hyperion, which sends their names and then their fields without names. Both sides must therefore have the same records: a sentinel sends them only to a node that has asked
-/// with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other.
-/// </remarks>
+/// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
+/// <remarks>These records are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other.</remarks>
 /// <param name="Masters">The masters that it watches.</param>
 /// <param name="Events">Its latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
 {
-    /// <summary>Goes up with each change of a name, a field or the namespace in this file.</summary>
+    /// <summary>Must be incremented with each change of a name, a field or the namespace in this file.</summary>
     public const int Version = 2;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>The sentinel itself. Earlier releases leave out all properties in this file that are not positional, so their id is empty.</summary>
+    /// <summary>The sentinel itself. Earlier releases omit all non-positional properties in this file, so their id is empty.</summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
-    /// <summary>Its time.</summary>
+    /// <summary>The sentinel's current time.</summary>
     public long NowUnixMs { get; init; }
 
     /// <summary>The declared voters.</summary>
     public ProcessOutlook[] Voters { get; init => field = value ?? []; } = [];
 
-    /// <summary>The data nodes that wait for a place.</summary>
+    /// <summary>The data nodes that wait for a shard assignment.</summary>
     public ProcessOutlook[] Spares { get; init => field = value ?? []; } = [];
 
     /// <summary>The slots that are moving.</summary>
     public MoveOutlook[] Moves { get; init => field = value ?? []; } = [];
 
-    /// <summary>Its own certificates and secret files.</summary>
+    /// <summary>The state of the sentinel's own certificates and secret files.</summary>
     public CredentialOutlook Credentials { get; init => field = value ?? CredentialOutlook.Fine; } = CredentialOutlook.Fine;
 
-    /// <summary>Whether keys belong to slots.</summary>
+    /// <summary>Whether the cluster is sharded.</summary>
     public bool HasShards { get; init; }
 
-    /// <summary>The version of its slot map; 0: it has none.</summary>
+    /// <summary>The version of the sentinel's slot map; 0 if it has none.</summary>
     public long MapVersion { get; init; }
 
-    /// <summary>0 unless the sentinels place the data nodes.</summary>
+    /// <summary>The number of data nodes per shard; 0 unless the sentinels assign the shards.</summary>
     public int NodesPerShard { get; init; }
 
-    /// <summary>Whether it lets no slots move by themselves.</summary>
+    /// <summary>Whether automatic rebalancing is paused.</summary>
     public bool IsBalancePaused { get; init; }
 
-    /// <summary>Whether it is in TILT.</summary>
+    /// <summary>Whether the sentinel is in TILT mode.</summary>
     public bool IsInTilt { get; init; }
 
-    /// <summary>One of each record.</summary>
+    /// <summary>A sample that contains every record type, for warming up the serialiser.</summary>
     internal static SentinelOutlook Example => new(
         [
             new MasterOutlook(
@@ -66,9 +63,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
         Moves = [new MoveOutlook("shard1", "shard2", "0-9")],
     };
 
-    /// <summary>Takes what the page shows from a sentinel's report.</summary>
-    /// <param name="sentinel">What it says.</param>
-    /// <param name="now">The time, from which those of failovers are counted back.</param>
+    /// <summary>Builds the view for the status page from a sentinel's report.</summary>
+    /// <param name="sentinel">The sentinel's report.</param>
+    /// <param name="now">The current time, used to turn the failovers' ages into timestamps.</param>
     internal static SentinelOutlook Of(SentinelReport sentinel, DateTimeOffset now) => sentinel.Process with
     {
         NowUnixMs = now.ToUnixTimeMilliseconds(),
@@ -115,16 +112,16 @@ public sealed record MasterOutlook(
 /// <summary>A data node, whose state is <c>ok</c>, <c>behind</c> or <c>down</c>.</summary>
 public sealed record InstanceOutlook(string Address, bool IsMaster, string State, long Offset)
 {
-    /// <summary>Some lines of its last INFO; empty if it has never answered, and null if the view has no such details.</summary>
+    /// <summary>An excerpt of the node's last INFO; empty if it has never answered, null if the view has no such details.</summary>
     public string? Info { get; init; }
 
-    /// <summary>Since they arrived.</summary>
+    /// <summary>The age of that INFO.</summary>
     public long InfoAgeMs { get; init; }
 
-    /// <summary>Whether the sentinel has a connection to it.</summary>
+    /// <summary>Whether the sentinel has a connection to the node.</summary>
     public bool IsConnected { get; init; }
 
-    /// <summary>Whether it refuses the sentinel's password.</summary>
+    /// <summary>Whether the node refuses the sentinel's password.</summary>
     public bool RefusesLogin { get; init; }
 
     /// <inheritdoc cref="InstanceReport.IsPromotable"/>
@@ -134,20 +131,20 @@ public sealed record InstanceOutlook(string Address, bool IsMaster, string State
 /// <summary>Another sentinel of the same master.</summary>
 public sealed record PeerOutlook(string Address, bool IsDown, bool SeesMasterDown)
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The sentinel's id.</summary>
     public string? Id { get; init; }
 
     /// <inheritdoc cref="PeerReport.SilentMs"/>
     public long SilentMs { get; init; }
 }
 
-/// <summary>A sentinel or a spare data node. What is unknown or not configured is empty.</summary>
+/// <summary>A sentinel or a spare data node. Unknown or unconfigured values are empty.</summary>
 public sealed record ProcessOutlook(string Id, string Name, string Address, string Zone);
 
-/// <summary>Slots on their way between two shards.</summary>
+/// <summary>A running slot move between two shards.</summary>
 public sealed record MoveOutlook(string From, string To, string Slots);
 
-/// <summary>The most urgent certificate of a process, and whether it could not use changed files.</summary>
+/// <summary>The expiry of a process's most urgent certificate, and whether reloading changed files has failed.</summary>
 public sealed record CredentialOutlook(bool ExpiresSoon, long SecondsLeft, bool HasReloadFailed)
 {
     internal static CredentialOutlook Fine => new(false, 0, false);

@@ -4,10 +4,10 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>Writes what one sentinel sees as the JSON of <c>/topology</c>.</summary>
+/// <summary>Writes one sentinel's view as the JSON of <c>/topology</c>.</summary>
 internal static class SentinelViewWriter
 {
-    /// <summary>Failovers of each master that are shown.</summary>
+    /// <summary>The most failovers shown per master.</summary>
     private const int FailoversMax = 10;
 
     /// <summary>The sentinel's view.</summary>

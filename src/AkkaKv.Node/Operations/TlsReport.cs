@@ -1,8 +1,8 @@
 namespace AkkaKv.Node.Operations;
 
 /// <summary>The certificates that a process has in use.</summary>
-/// <param name="Certificates">One of each kind that it has.</param>
-/// <param name="ReloadProblem">Why its files are not in use as they are now; null if they are.</param>
+/// <param name="Certificates">One certificate for each kind in use.</param>
+/// <param name="ReloadProblem">Why the current files could not be loaded; null if they are in use.</param>
 public sealed record TlsReport(IReadOnlyList<CertificateReport> Certificates, string? ReloadProblem);
 
 /// <summary>The certificate of a chain or bundle that expires first.</summary>
@@ -11,6 +11,6 @@ public sealed record TlsReport(IReadOnlyList<CertificateReport> Certificates, st
 /// <param name="ExpiresSoon">Whether its renewal is overdue, or it has expired.</param>
 public sealed record CertificateReport(string Kind, DateTimeOffset ExpiresAt, bool ExpiresSoon)
 {
-    /// <summary>Whom it was issued to.</summary>
+    /// <summary>The certificate's subject.</summary>
     public string Subject { get; init; } = "";
 }

@@ -2,10 +2,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>
-/// Connects on behalf of an actor that learns the result by a message. An actor that has stopped reads no messages, so this closes the sockets that are on their way to it or connect later.
-/// Safe from any thread.
-/// </summary>
+/// <summary>Opens connections for an actor, which gets each result as a message. A stopped actor reads no messages, so this class closes the sockets that it has not taken or that connect later. Safe from any thread.</summary>
 internal sealed class ActorConnects(INetwork network)
 {
     private readonly Lock _gate = new();

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>Hears what arrives on a <see cref="CallConnection"/>.</summary>
+/// <summary>Receives the replies that arrive on a <see cref="CallConnection"/>.</summary>
 internal interface IReplyListener
 {
     /// <summary>A whole reply has arrived.</summary>

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Outbound;
 /// <summary>One request to another server, on a connection of its own: connects, logs in, sends, collects the replies and closes. Safe from any thread.</summary>
 internal sealed class RespCall : IReplyListener
 {
-    /// <summary>Silence is found by looking at the byte counts this often per timeout, so it is noticed up to one interval late.</summary>
+    /// <summary>The byte counts are checked this many times per timeout, so silence is detected up to one interval late.</summary>
     private const int SilenceChecks = 8;
 
     private readonly Lock _gate = new();
@@ -69,7 +69,7 @@ internal sealed class RespCall : IReplyListener
 
     void IReplyListener.OnClosed() => End(null);
 
-    /// <summary>Keeps a reply, and tells whether it completes the call.</summary>
+    /// <summary>Stores a reply and returns whether it completes the call.</summary>
     private bool IsLast(byte[] reply)
     {
         _replies.Add(reply);
@@ -102,7 +102,7 @@ internal sealed class RespCall : IReplyListener
             first = TakeNextOutput();
         }
 
-        // Sending comes first, so that a peer that has closed already, or a short timeout on a busy machine, counts as a failure to receive.
+        // Send first, so that a peer that has already closed, or a short timeout on a busy machine, counts as a receive failure.
         connection.Send(first);
         if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
             SetTimer(_request.Timeout, TimeOut);
@@ -111,7 +111,7 @@ internal sealed class RespCall : IReplyListener
         connection.StartReceiving();
     }
 
-    /// <summary>The stage changes before the bytes leave, so a call that ends in between is never reported as not sent.</summary>
+    /// <summary>The stage changes before the bytes are sent, so a call that ends in between is never reported as not sent.</summary>
     private OutputBuffer TakeNextOutput()
     {
         var output = new OutputBuffer();

@@ -2,9 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>What came of a <see cref="RespCall"/>.</summary>
-/// <param name="Stage">How far it got.</param>
-/// <param name="Replies">The replies to the commands that have come, as received; after <see cref="CallStage.Refused"/>, the refusal.</param>
+/// <summary>The result of a <see cref="RespCall"/>.</summary>
+/// <param name="Stage">The last stage that the call reached.</param>
+/// <param name="Replies">The raw replies received so far; after <see cref="CallStage.Refused"/>, the error.</param>
 /// <param name="Error">The failure to connect, or a <see cref="TimeoutException"/>; otherwise null.</param>
 internal sealed record RespOutcome(CallStage Stage, IReadOnlyList<byte[]> Replies, Exception? Error)
 {

@@ -3,26 +3,26 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>What a <see cref="RespCall"/> sends, and how long it waits.</summary>
+/// <summary>The target, commands and timeout of a <see cref="RespCall"/>.</summary>
 /// <param name="Target">Where to connect.</param>
 /// <param name="Commands">The commands, which are sent in one go. The call empties the buffer, whatever its outcome.</param>
-/// <param name="ReplyCount">How many replies they get.</param>
+/// <param name="ReplyCount">The number of replies to expect.</param>
 /// <param name="Timeout">The time limit; see <see cref="TimeoutKind"/>.</param>
 internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands, int ReplyCount, TimeSpan Timeout)
 {
     /// <summary>AUTH commands, which are tried until one is accepted. If none is, the call ends as after a refused preamble.</summary>
     public IReadOnlyList<string[]> Logins { get; init; } = [];
 
-    /// <summary>Commands such as SELECT that follow the login, one by one. Nothing follows a refused one, because it would mean something else.</summary>
+    /// <summary>Commands such as SELECT that are sent one by one after the login. If one is refused, nothing more is sent, because later commands would have a different meaning.</summary>
     public IReadOnlyList<string[]> Preamble { get; init; } = [];
 
-    /// <summary>What <see cref="Timeout"/> limits.</summary>
+    /// <summary>The period that <see cref="Timeout"/> applies to.</summary>
     public TimeoutKind TimeoutKind { get; init; }
 
     /// <summary>If set, each line shorter than this counts as a reply, as for MIGRATE in Redis. Otherwise replies are RESP values.</summary>
     public int? LineLengthMax { get; init; }
 
-    /// <summary>Where the bytes are counted, if anywhere.</summary>
+    /// <summary>Counts the call's bytes; optional.</summary>
     public TrafficCounters? Traffic { get; init; }
 
     /// <summary>A request that sends these commands in one go.</summary>
@@ -35,7 +35,7 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     }
 }
 
-/// <summary>What the timeout of a <see cref="RespRequest"/> limits.</summary>
+/// <summary>The period that the timeout of a <see cref="RespRequest"/> applies to.</summary>
 internal enum TimeoutKind
 {
     /// <summary>The time from the connection to the last reply. Connecting has limits of its own.</summary>

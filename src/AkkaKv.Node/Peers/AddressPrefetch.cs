@@ -5,23 +5,23 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Looks up the hosts of the nodes that may become masters, so that routers and replicas can follow a failover while DNS is silent.</summary>
+/// <summary>Resolves the host names of possible future masters in advance, so that routers and replicas can follow a failover during a DNS outage.</summary>
 /// <param name="self">This node.</param>
-/// <param name="local">Its roles.</param>
+/// <param name="local">This node's roles.</param>
 /// <param name="members">The other nodes.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
-/// <param name="machine">Its machine.</param>
+/// <param name="machine">The node's clock and network.</param>
 internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoles local, ClusterNodes members, RejoinMemory rejoin, Machine machine)
 {
     private const long IntervalMs = 30_000;
 
-    /// <summary>While nodes come and go; a large cluster would otherwise flood the name server at its start.</summary>
+    /// <summary>The minimum interval while nodes join or leave. A large cluster would otherwise flood the name server at startup.</summary>
     private const long IntervalAfterChangeMs = 2_000;
 
     private (ClusterView? View, int DataNodes) _fetched;
     private long _fetchedAtMs = long.MinValue / 2;
 
-    /// <summary>To be called about once a second.</summary>
+    /// <summary>Refreshes the addresses when due. Called about once a second.</summary>
     public void Tick()
     {
         var current = (rejoin.Shards, members.With(RoleNames.Data).Count());

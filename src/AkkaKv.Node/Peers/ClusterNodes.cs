@@ -10,7 +10,7 @@ internal sealed class ClusterNodes
     private readonly Dictionary<HostPort, (long Uid, string[] Roles)> _nodes = [];
     private readonly Dictionary<HostPort, string> _shards = [];
 
-    /// <summary>The nodes that have a role.</summary>
+    /// <summary>The nodes that have the given role.</summary>
     public IEnumerable<HostPort> With(string role) => _nodes.Where(node => node.Value.Roles.Contains(role)).Select(node => node.Key);
 
     /// <summary>Whether a node is a member.</summary>
@@ -22,19 +22,19 @@ internal sealed class ClusterNodes
     /// <summary>A node has announced its shard.</summary>
     public void SetShard(HostPort node, string shardName) => _shards[node] = shardName;
 
-    /// <summary>A node is in the cluster. Returns false if that was known.</summary>
+    /// <summary>Records a member. Returns false if it was already known.</summary>
     public bool Add(HostPort node, long uid, IEnumerable<string> roles)
     {
         if (_nodes.TryGetValue(node, out var known) && known.Uid == uid)
             return false;
         _nodes[node] = (uid, [.. roles]);
 
-        // Its predecessor may have been in another shard.
+        // The previous process at this address may have been in another shard.
         _shards.Remove(node);
         return true;
     }
 
-    /// <summary>A node is gone. Returns false if it was not known, or has a successor already.</summary>
+    /// <summary>Removes a member. Returns false if it was not known, or a new process already has its address.</summary>
     public bool Remove(HostPort node, long uid)
     {
         _shards.Remove(node);

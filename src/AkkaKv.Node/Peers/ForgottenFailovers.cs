@@ -5,20 +5,17 @@ using AkkaKv.Routing;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Notices that the sentinels have forgotten a failover that this node remembers.</summary>
-/// <remarks>
-/// Sentinels that lost their state take a failover back from a node only if they watch its master. If that master is gone, they go on naming another one under an older epoch. A
-/// sentinel that agrees with this node says nothing, so a single one that is behind proves nothing: it takes a majority.
-/// </remarks>
+/// <remarks>Sentinels that lost their state relearn a failover from a node only if they watch its master. If that master is gone, they keep naming another one with an older epoch. A sentinel that agrees with this node sends nothing, so one lagging sentinel proves nothing: a majority is needed.</remarks>
 /// <param name="countSentinels">How many sentinels this node knows.</param>
 /// <param name="clock">The time.</param>
 internal sealed class ForgottenFailovers(Func<int> countSentinels, IClock clock)
 {
-    /// <summary>A sentinel that is behind says so every second.</summary>
+    /// <summary>How long a lagging sentinel is counted after its last message, which it repeats every second.</summary>
     private const long SilenceMaxMs = 3_000;
 
     private readonly Dictionary<HostPort, (long Since, long Last)> _behind = [];
 
-    /// <summary>A sentinel has named an older configuration than this node has. Returns true if that is to be believed.</summary>
+    /// <summary>Records that a sentinel named an older configuration than this node has. Returns true if the node should accept it.</summary>
     public bool HearOlder(HostPort sentinel)
     {
         var now = clock.MonotonicMs;

@@ -7,12 +7,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Tells the sentinels what this node is, and learns the cluster's id and the other nodes' shards from their announcements.</summary>
+/// <summary>Announces this node to the sentinels, and learns the cluster id and the other nodes' shards from their announcements.</summary>
 /// <param name="self">The part of this node's announcement that never changes.</param>
 /// <param name="local">The actors of this node.</param>
 /// <param name="members">The other nodes.</param>
-/// <param name="messenger">Reaches them.</param>
-/// <param name="memory">What the node remembers of its cluster; null for a router.</param>
+/// <param name="messenger">Sends messages to the other nodes.</param>
+/// <param name="memory">The node's persistent cluster record; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The time.</param>
 internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterMemory? memory, RejoinMemory rejoin, IClock clock)
@@ -71,7 +71,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
             memory.Hear(announcement, node, clock.MonotonicMs);
             ShareMemory();
 
-            // The answer tells a data node the id, or that it has come to the wrong cluster. Sentinels announce themselves to each other anyway.
+            // The answer gives a data node the cluster id, or shows it that it is in the wrong cluster. Sentinels announce themselves to each other anyway.
             if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
                 sender.Post(Announcement);
             if (messenger.IsForeign(node))
@@ -83,7 +83,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         return true;
     }
 
-    /// <summary>To be called at the <see cref="RepeatInterval"/>. Only the sentinels are told: telling all nodes would be too much traffic in a large cluster.</summary>
+    /// <summary>Repeats the announcement; called every <see cref="RepeatInterval"/>. It goes only to the sentinels, because sending it to all nodes would be too much traffic in a large cluster.</summary>
     /// <param name="ownAddress">This node's cluster port.</param>
     public void Repeat(HostPort ownAddress)
     {
@@ -101,12 +101,12 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know the shard of its data node, too. Its answer repeats the slot map, which it may have told before this node's actor existed.
+        // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor existed.
         if (self.Knows is not null && (local.Keyspace ?? local.Router) is not null)
             local.Sentinel?.Post(announcement);
     }
 
-    /// <summary>Tells this node's keyspace and sentinel what has changed. A sentinel announces a new id to all at once, because they refuse its orders until then.</summary>
+    /// <summary>Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders until then.</summary>
     public void ShareMemory()
     {
         var before = _remembered;
@@ -122,10 +122,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
             messenger.Tell(node, announcement);
     }
 
-    /// <summary>
-    /// A node that was killed becomes a member again only when all have agreed that its former process is gone, and one broken link prevents that. Its clients are back earlier, so it gets
-    /// the shards from the seed nodes meanwhile. A spare data node has no clients, and must get no shard before it is a member.
-    /// </summary>
+    /// <summary>A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.</summary>
     private void TellSeeds(NodeMessage message)
     {
         var isSpare = self.Knows is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;

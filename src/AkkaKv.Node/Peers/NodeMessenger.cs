@@ -16,21 +16,21 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
     public bool IsForeign(NodeMessage message, HostPort sender) =>
         IsForeign(sender) || (message is SentinelNews news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
 
-    /// <summary>Tells one node.</summary>
+    /// <summary>Sends a message to one node.</summary>
     public void Tell(HostPort node, NodeMessage message)
     {
         if (message is NodeAnnouncement || !IsForeign(node))
             links.At(node, ActorNames.Node).Post(message is SentinelNews news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
     }
 
-    /// <summary>Tells the members that have a role.</summary>
+    /// <summary>Sends a message to the members that have the given role.</summary>
     public void TellRole(string role, NodeMessage message)
     {
         foreach (var node in members.With(role))
             Tell(node, message);
     }
 
-    /// <summary>Tells the data nodes, except those that are known to belong to another shard.</summary>
+    /// <summary>Sends a message to the data nodes, except those known to belong to another shard.</summary>
     public void TellShard(string shardName, NodeMessage message)
     {
         foreach (var node in members.With(RoleNames.Data))
@@ -40,15 +40,12 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         }
     }
 
-    /// <summary>
-    /// The other sentinels among the members. Without any, the seed nodes that may be sentinels: a restarted master gets its lease from them before it is a member again,
-    /// and serves the slots of an interrupted move only when that has been cancelled.
-    /// </summary>
+    /// <summary>The other sentinels among the members or, if there are none, the seed nodes that may be sentinels. A restarted master gets its lease from those before it is a member again, and serves the slots of an interrupted move only after the move is cancelled.</summary>
     public List<HostPort> FindSentinels() => members.With(RoleNames.Sentinel).Any()
         ? [.. members.With(RoleNames.Sentinel)]
         : [.. links.Seeds.Where(seed => seed != links.Self && !members.Has(seed))];
 
-    /// <summary>Tells the seed nodes, whether they are members or not.</summary>
+    /// <summary>Sends a message to the seed nodes, whether they are members or not.</summary>
     public void TellSeeds(NodeMessage message)
     {
         foreach (var seed in links.Seeds.Where(seed => seed != links.Self))

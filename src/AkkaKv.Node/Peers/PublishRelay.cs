@@ -4,12 +4,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Sends what is published at this node to the data nodes that do not get it by replication, each within its <see cref="PublishWindow"/>.</summary>
+/// <summary>Forwards messages published on this node to the data nodes that do not get them by replication, within each node's <see cref="PublishWindow"/>.</summary>
 /// <param name="links">Reaches the other nodes.</param>
 /// <param name="members">The other nodes.</param>
 /// <param name="messenger">Knows the nodes of other clusters.</param>
 /// <param name="createProbe">Creates a message that a node answers with the given position.</param>
-/// <param name="warnOfDrops">Told every second how many messages were dropped for a node, if any.</param>
+/// <param name="warnOfDrops">Called every second with the number of messages dropped for a node, if any were.</param>
 internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)
 {
     private readonly Dictionary<HostPort, (PublishWindow Window, IMailbox Mailbox)> _targets = [];
@@ -34,7 +34,7 @@ internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, No
     /// <summary>A node has left.</summary>
     public void Forget(HostPort node) => _targets.Remove(node);
 
-    /// <summary>To be called every second, because probes may be lost.</summary>
+    /// <summary>Repeats the probes, which may have been lost, and reports dropped messages. Called every second.</summary>
     public void Tick()
     {
         foreach (var (node, (window, mailbox)) in _targets)

@@ -1,15 +1,12 @@
 namespace AkkaKv.Node.Peers;
 
-/// <summary>
-/// Bounds the published messages that are on their way to one other node; remoting would queue them without limit. A probe travels behind the messages, and its answer says that
-/// all before it have arrived or are lost. Beyond the bound messages are dropped, as PUBLISH promises delivery at most once.
-/// </summary>
+/// <summary>Limits the published messages in flight to one other node, which remoting would otherwise queue without limit. A probe follows the messages, and its answer confirms that all earlier ones have arrived or are lost. Messages beyond the limit are dropped, since PUBLISH promises at-most-once delivery.</summary>
 internal sealed class PublishWindow
 {
     /// <summary>The most bytes that may be unconfirmed.</summary>
     public const long BytesMax = 64 * 1024 * 1024;
 
-    /// <summary>What a queued message takes beside its channel and payload.</summary>
+    /// <summary>The memory of a queued message in addition to its channel and payload.</summary>
     private const int OverheadBytes = 256;
 
     private const long ProbeEveryBytes = 1024 * 1024;
@@ -19,7 +16,7 @@ internal sealed class PublishWindow
     private long _confirmed;
     private long _dropped;
 
-    /// <summary>Whether a message of so many bytes may be sent; if so, it is counted.</summary>
+    /// <summary>Whether a message of this size may be sent; if so, it is counted.</summary>
     public bool TrySend(int bytes)
     {
         if (_sent - _confirmed >= BytesMax)
@@ -33,13 +30,13 @@ internal sealed class PublishWindow
     }
 
     /// <summary>The position to send a probe for now; null: none is due.</summary>
-    /// <param name="again">Probes may have been lost, so one is due whenever much is unconfirmed.</param>
+    /// <param name="again">Whether to repeat a probe that may have been lost. One is then due whenever enough bytes are unconfirmed.</param>
     public long? TakeProbe(bool again) => _sent - (again ? _confirmed : _probed) >= ProbeEveryBytes ? _probed = _sent : null;
 
     /// <summary>A probe was answered. It may be one for an earlier process at the same address.</summary>
     public void Confirm(long position) => _confirmed = Math.Clamp(position, _confirmed, _sent);
 
-    /// <summary>How many messages were dropped since this was asked last.</summary>
+    /// <summary>The number of messages dropped since the last call.</summary>
     public long TakeDropped()
     {
         var dropped = _dropped;

@@ -7,21 +7,21 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Fetches the cluster's users and settings from other data nodes while the keyspace wants them, and serves such requests; see <see cref="SettingsWait"/>.</summary>
+/// <summary>Fetches the cluster's users and settings from other data nodes while the keyspace needs them, and answers such requests; see <see cref="SettingsWait"/>.</summary>
 internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinMemory rejoin, ITurnScheduler turns, Machine machine)
 {
-    /// <summary>Only masters answer, and this node does not know which members they are.</summary>
+    /// <summary>The number of nodes asked at a time. Only masters answer, and this node does not know which members are masters.</summary>
     private const int AskedNodesMax = 8;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Asks other nodes again and again, until the keyspace wants nothing more.</summary>
+    /// <summary>Asks other nodes repeatedly, until the keyspace no longer needs the settings.</summary>
     public void Fetch() => keyspace.Post(new Check(machine.Clock, () => turns.Post(AskOthers)));
 
-    /// <summary>Another node asks for them.</summary>
+    /// <summary>Handles another node's request for the settings.</summary>
     public void OnAsked(IMailbox asker) => keyspace.Post(new Give(asker));
 
-    /// <summary>Another node has answered.</summary>
+    /// <summary>Applies the settings that another node has sent.</summary>
     public void OnTold(SettingsTold told) => keyspace.Post(new Take(told));
 
     private void AskOthers()

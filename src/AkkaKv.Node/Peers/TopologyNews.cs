@@ -6,14 +6,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Passes what sentinels say about shards and masters to this node's keyspace and router.</summary>
+/// <summary>Passes the sentinels' updates about shards and masters to this node's keyspace and router.</summary>
 /// <param name="self">This node.</param>
 /// <param name="local">The actors of this node.</param>
 /// <param name="memory">Refuses slot maps that contradict the node's own; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
-/// <param name="settings">Needs a slot map to begin; null without a keyspace.</param>
+/// <param name="settings">Fetches the settings once there is a slot map; null without a keyspace.</param>
 /// <param name="network">Compares host names.</param>
-/// <param name="forgotten">Says when an older master is to be believed.</param>
+/// <param name="forgotten">Decides when to accept a master with an older epoch.</param>
 internal sealed class TopologyNews(NodeAnnouncement self, LocalRoles local, ClusterMemory? memory, RejoinMemory rejoin, SettingsExchange? settings, INetwork network, ForgottenFailovers forgotten)
 {
     private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(5);
@@ -36,12 +36,12 @@ internal sealed class TopologyNews(NodeAnnouncement self, LocalRoles local, Clus
             local.Router?.Post(view);
         }
 
-        // A sentinel that lost its state counts failovers from 0 again, and this node would ignore all of its news.
+        // A sentinel that lost its state restarts its epochs at 0, and this node would ignore all its updates. Send it the newer shards.
         if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
             sentinel.Post(new ShardsTold(null, newer));
     }
 
-    /// <summary>Tells the keyspace of its shard's master, and whether that is this node, by whatever name or address the sentinel knows it.</summary>
+    /// <summary>Notifies the keyspace of its shard's master, and of whether that is this node under any of its names or addresses.</summary>
     public void OnMasterChanged(MasterChanged change)
     {
         if (local.Keyspace is not { } keyspace || (self.Knows is not null && change.MasterName != self.MasterName))

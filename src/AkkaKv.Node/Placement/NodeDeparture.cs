@@ -7,17 +7,17 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Placement;
 
-/// <summary>Before a data node stops, asks the sentinels until they say that its shard can do without it. <see cref="LeaveWait"/> decides when to give up.</summary>
+/// <summary>Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="LeaveWait"/> decides when to give up.</summary>
 internal sealed class NodeDeparture(
     NodeSettings settings, TimeSpan timeout, SentinelVoices sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
 {
-    /// <summary>A sentinel first waits to learn which other nodes stop. That short wait is not worth a log line.</summary>
+    /// <summary>A wait shorter than this is not logged, because a sentinel always waits briefly to learn which other nodes are stopping.</summary>
     private const long GatherMs = 2_000;
 
-    /// <summary>How many data nodes are asked at a time, chosen at random: when a large cluster stops, all of its nodes ask.</summary>
+    /// <summary>The number of randomly chosen data nodes asked at a time. It is limited because all nodes ask when a large cluster stops.</summary>
     private const int AskedNodesMax = 8;
 
-    /// <summary>Several nodes may be told to stop together, and each should learn of the others soon.</summary>
+    /// <summary>Short, because several nodes may be stopped together and each should learn of the others soon.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
     private IMailbox? _asker;
@@ -25,12 +25,12 @@ internal sealed class NodeDeparture(
     private bool _hasWarned;
     private bool _hasLoggedWait;
 
-    /// <summary>Whether the node was told to stop and has no verdict yet.</summary>
+    /// <summary>Whether the node is stopping and still waits for a verdict.</summary>
     public bool IsWaiting => _asker is not null;
 
     private long Now => machine.Clock.MonotonicMs;
 
-    /// <summary>The node was told to stop. The asker gets the verdict.</summary>
+    /// <summary>Starts asking whether the node may stop. The verdict is posted to <paramref name="asker"/>.</summary>
     public void Begin(AskToLeave ask, IMailbox asker)
     {
         var wait = _wait = new LeaveWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
@@ -59,7 +59,7 @@ internal sealed class NodeDeparture(
             asker.Post(new LeaveAnswered(LeaveVerdict.Stay));
     }
 
-    /// <summary>A node of another shard says that it keeps running.</summary>
+    /// <summary>A node of another shard has answered that it keeps running.</summary>
     public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
 
     /// <summary>A sentinel has answered.</summary>

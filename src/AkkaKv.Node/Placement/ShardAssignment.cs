@@ -27,7 +27,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
             Take(told, isWanted: false);
     }
 
-    /// <summary>A user does the same by a command.</summary>
+    /// <summary>An operator assigns or releases the node with a command.</summary>
     public void OnChosen(PlaceChosen chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Place, isWanted: true));
 
     /// <summary>The keyspace has answered a <see cref="GiveUpPlace"/>.</summary>

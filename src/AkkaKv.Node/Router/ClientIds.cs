@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>Numbers a router's clients. Clients of several routers meet at one master, so each router starts at a random number. All are small enough for JavaScript to represent exactly.</summary>
+/// <summary>Assigns ids to a router's clients. Clients of several routers share a master, so each router starts at a random number. All ids are small enough for JavaScript to represent exactly.</summary>
 internal sealed class ClientIds(IRandomSource random)
 {
     private const int BlockSize = 1 << 20;
@@ -11,6 +11,6 @@ internal sealed class ClientIds(IRandomSource random)
 
     private long _last = (FirstBlock + (long)random.Next(BlockLimit - FirstBlock)) * BlockSize;
 
-    /// <summary>A new number. Safe from any thread.</summary>
+    /// <summary>A new client id. Safe from any thread.</summary>
     public long Next() => Interlocked.Increment(ref _last);
 }

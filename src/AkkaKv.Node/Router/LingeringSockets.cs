@@ -1,17 +1,15 @@
 namespace AkkaKv.Node.Router;
 
-/// <summary>The connections of a draining loop that are finished, and whose replies have not reached their clients yet. Used inside the loop only.</summary>
-/// <remarks>
-/// Such a client does not know that its connection ends, and may go on sending. A closed socket would answer that with a reset, and drop the replies that the system still holds.
-/// </remarks>
+/// <summary>Finished connections of a draining router loop whose replies have not reached the client yet. Used inside the loop only.</summary>
+/// <remarks>Such a client does not know that its connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the replies still in the kernel's buffer.</remarks>
 internal sealed class LingeringSockets
 {
-    /// <summary>This much leaves at once on a connection that has nothing else under way: it is less than TCP's initial window.</summary>
+    /// <summary>Output up to this size is sent at once on an idle connection, because it is below TCP's initial window.</summary>
     private const int BurstBytes = 8 * 1024;
 
     private readonly List<RouterSocket> _sockets = [];
 
-    /// <summary>Keeps a socket open, unless its last output will arrive together with its end.</summary>
+    /// <summary>Keeps a socket open, unless its last output will arrive together with the close.</summary>
     public bool TryAdd(RouterSocket socket, long lastBytes)
     {
         if (lastBytes <= BurstBytes && socket.IsAllDelivered)
@@ -20,7 +18,7 @@ internal sealed class LingeringSockets
         return true;
     }
 
-    /// <summary>Closes those whose clients have everything.</summary>
+    /// <summary>Closes the sockets whose output has been delivered.</summary>
     public void CloseDelivered() => _sockets.RemoveAll(socket =>
     {
         if (socket.IsAllDelivered)
@@ -28,7 +26,7 @@ internal sealed class LingeringSockets
         return socket.IsClosed;
     });
 
-    /// <summary>Closes all.</summary>
+    /// <summary>Closes all lingering sockets.</summary>
     public void Close()
     {
         _sockets.ForEach(socket => socket.Close());

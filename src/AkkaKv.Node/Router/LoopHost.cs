@@ -4,7 +4,7 @@ using AkkaKv.Routing;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>What the loops of one router need of their process.</summary>
+/// <summary>The services that all loops of one router share.</summary>
 /// <param name="Machine">The machine.</param>
 /// <param name="Router">The router's actor, which runs the timers.</param>
 /// <param name="LinkTls">The certificates for connections to masters; null: without TLS.</param>
@@ -14,14 +14,14 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
     /// <summary>Counts the bytes of clients and masters.</summary>
     public TrafficCounters Traffic { get; } = new();
 
-    /// <summary>Numbers for new clients.</summary>
+    /// <summary>Assigns ids to new clients.</summary>
     public ClientIds Ids { get; } = new(Machine.Random);
 }
 
-/// <summary>Runs one <see cref="RouterLoop"/> on the machine. Its sockets prefer one thread, and a lock covers timers, TLS and the other threads that call in.</summary>
+/// <summary>Hosts one <see cref="RouterLoop"/>. Its sockets prefer one thread, and a lock protects it from timers, TLS and other threads that call in.</summary>
 internal sealed class LoopHost : IRouterHost
 {
-    /// <summary>A machine that loses power closes no connection. If its node comes back as the master, only a probe ends those on which the router just waits.</summary>
+    /// <summary>A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends those on which the router is just waiting.</summary>
     private const int KeepaliveSeconds = 10;
 
     private readonly Lock _gate = new();
@@ -48,7 +48,7 @@ internal sealed class LoopHost : IRouterHost
     /// <summary>The connections that a drain has not closed yet. To be used like <see cref="Loop"/>.</summary>
     public LingeringSockets Lingering { get; } = new();
 
-    /// <summary>Takes the loop until the result is disposed.</summary>
+    /// <summary>Locks the loop until the result is disposed.</summary>
     public Turn Enter()
     {
         _gate.Enter();
@@ -69,7 +69,7 @@ internal sealed class LoopHost : IRouterHost
         Guarded(work);
     }
 
-    /// <summary>Like <see cref="Run"/>, from outside the loop.</summary>
+    /// <summary>Like <see cref="Run"/>, but returns a result. Must be called from outside the loop.</summary>
     public T Ask<T>(Func<T> question)
     {
         using var turn = Enter();
@@ -105,7 +105,7 @@ internal sealed class LoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
-        // Our own threads can serve only a socket that connected by blocking, which is quick at an address that has just answered. TLS needs the name, for the certificate.
+        // Our socket threads can serve only sockets opened by a blocking connect, which is quick for an address that has just answered. TLS needs the host name to check the certificate.
         var request = beside is RouterSocket open && _context.LinkTls is null
             ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
@@ -185,7 +185,7 @@ internal sealed class LoopHost : IRouterHost
         }
     }
 
-    /// <summary>One use of the loop. At its end the loop is flushed, or, on a socket thread, once all events of the round are in.</summary>
+    /// <summary>Holds the loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current round.</summary>
     public readonly struct Turn(LoopHost host) : IDisposable
     {
         /// <inheritdoc/>

@@ -13,7 +13,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>Accepts a router's clients and tells them where the masters are. Its public members run on the router's actor.</summary>
+/// <summary>Accepts a router's clients and passes the masters' addresses to its loops. Its public members run on the router's actor.</summary>
 internal sealed class RouterCore
 {
     private const int Backlog = 511;
@@ -31,14 +31,14 @@ internal sealed class RouterCore
     private uint _accepted;
 
     /// <summary>Creates a router whose ports are still closed.</summary>
-    /// <param name="settings">Its settings.</param>
+    /// <param name="settings">The router's settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
-    /// <param name="machine">Its machine.</param>
+    /// <param name="machine">The router's clock and network.</param>
     /// <param name="self">Its actor, which receives <see cref="TicksWanted"/> and <see cref="HostsCompared"/>.</param>
-    /// <param name="log">Its log.</param>
-    /// <param name="status">The status of its cluster, for operators.</param>
+    /// <param name="log">The router's log.</param>
+    /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
@@ -159,12 +159,12 @@ internal sealed class RouterCore
         };
     }
 
-    /// <summary>The map still names shards that have left, whose nodes are no longer known.</summary>
+    /// <summary>The slot map still lists shards that have left, whose nodes are no longer known.</summary>
     private static List<(string, HostPort?)> MastersOf(ClusterView view) => view is { IsComplete: true, Map: { } map }
         ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];
 
-    /// <summary>Runs on the accepting thread, which any exception but that of a lost connection would end.</summary>
+    /// <summary>Runs on the accepting thread, which any exception other than a lost connection would end.</summary>
     private void Accept(ConnectedSocket socket)
     {
         try
@@ -205,5 +205,5 @@ internal sealed class RouterCore
     }
 }
 
-/// <summary>To the router: whether a master that was named is the known one under another host name.</summary>
+/// <summary>To the router: whether a newly reported master is the known one under another host name.</summary>
 internal sealed record HostsCompared(MasterAddress Known, MasterAddress Heard, bool AreSame);

@@ -18,7 +18,7 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         if (UnsentBytes == 0)
             return;
 
-        // The rest may leave between the question and the note.
+        // Check again after setting the flag, because the rest may have been sent in between.
         _wantsDrained = true;
         if (UnsentBytes == 0)
             OnDrained();

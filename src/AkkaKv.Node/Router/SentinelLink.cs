@@ -5,11 +5,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>A router's link to one sentinel, across the loss of its connections.</summary>
+/// <summary>A router's link to one sentinel, which survives the loss of its connections.</summary>
 /// <param name="sentinel">The sentinel's RESP port.</param>
 /// <param name="masterName">The master to ask for.</param>
 /// <param name="tls">The certificates; null: without TLS.</param>
-/// <param name="network">Connects.</param>
+/// <param name="network">Opens the connections.</param>
 /// <param name="self">The link's actor, which receives the sentinel's answers, <see cref="SentinelReached"/> and <see cref="SentinelLost"/>.</param>
 /// <param name="log">The link's log.</param>
 internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsContext? tls, INetwork network, IMailbox self, ILog log)
@@ -17,7 +17,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     /// <summary>The pause before the next attempt to connect.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How often the sentinel is asked without an event, because a connection that died silently delivers none.</summary>
+    /// <summary>The polling interval, needed because a connection that died silently delivers no events.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -31,7 +31,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     /// <summary>Asks for the master again.</summary>
     public void Poll() => _subscription?.Ask();
 
-    /// <summary>Logs a loss, but not each failed attempt of an outage.</summary>
+    /// <summary>Logs a lost connection, but not every failed attempt during an outage.</summary>
     public void OnLost(SentinelLost lost)
     {
         if (_wasReachable)
@@ -39,7 +39,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
         _wasReachable = lost.WasConnected;
     }
 
-    /// <summary>Closes the connection, and one that is still being made.</summary>
+    /// <summary>Closes the connection, including one that is still being opened.</summary>
     public void Close()
     {
         lock (_gate)
@@ -70,7 +70,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     }
 }
 
-/// <summary>To a sentinel link's actor: there is a connection.</summary>
+/// <summary>To a sentinel link's actor: the connection is established.</summary>
 internal sealed record SentinelReached;
 
 /// <summary>To a sentinel link's actor: the connection has ended, or could not be made.</summary>

@@ -17,7 +17,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     private string _closeReason = "it closed the connection";
     private RespValue _description = RespValue.Null;
 
-    /// <summary>Subscribes and asks. With HELLO 3 events arrive as pushes, so the same connection can carry questions.</summary>
+    /// <summary>Subscribes and queries the master. With HELLO 3 events arrive as pushes, so the same connection can carry requests.</summary>
     public void Begin()
     {
         SendRequests(["HELLO", "3"], ["SUBSCRIBE", "+switch-master"]);
@@ -25,10 +25,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         StartReceiving();
     }
 
-    /// <summary>
-    /// Asks for the epoch first and for the address after it: between a promotion and the end of its failover SENTINEL MASTER still
-    /// shows the former master's address beside the new epoch. Safe from any thread.
-    /// </summary>
+    /// <summary>Queries the epoch first and the address second, because between a promotion and the end of its failover SENTINEL MASTER still shows the old master's address with the new epoch. Safe from any thread.</summary>
     public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
 
     /// <inheritdoc/>
@@ -62,7 +59,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         Send(output);
     }
 
-    /// <summary>Takes the epoch out of the reply to SENTINEL MASTER, and the address out of the one that follows it: an array of two.</summary>
+    /// <summary>Reads the epoch from the reply to SENTINEL MASTER, and the address from the two-element reply that follows it.</summary>
     private void Hear(RespValue reply)
     {
         if (reply.Items.Count > 2)

@@ -25,7 +25,7 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
             return true;
         Interlocked.Exchange(ref _isRunning, 0);
 
-        // A request that came during the work found the timer still running.
+        // Run the work once more: a request made during the first run saw the timer as still running.
         if (work())
             Request();
         return false;

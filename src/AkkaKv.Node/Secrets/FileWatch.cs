@@ -2,10 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Secrets;
 
-/// <summary>One group of files of a <see cref="FileWatcher"/>. Its contents count only when two reads in a row agree, so a change that is under way is not applied.</summary>
+/// <summary>One group of files of a <see cref="FileWatcher"/>. Contents are applied only when two consecutive reads agree, so a half-finished change is never applied.</summary>
 public sealed class FileWatch : IDisposable
 {
-    /// <summary>Refused contents are offered again, because the reason may pass, as with a certificate that is not valid yet.</summary>
+    /// <summary>Rejected contents are retried after this many polls, because the cause may be temporary, such as a certificate that is not valid yet.</summary>
     private const int PollsPerRetry = 5;
 
     private readonly string _what;
@@ -19,7 +19,7 @@ public sealed class FileWatch : IDisposable
 
     internal FileWatch(string what, Func<FileContents> read, Func<FileContents, string?> apply, ILog log) => (_what, _read, _apply, _log) = (what, read, apply, log);
 
-    /// <summary>Why the files are not in force as they are now; null if they are.</summary>
+    /// <summary>Why the current files could not be applied; null if they were.</summary>
     public string? Problem => _problem;
 
     /// <summary>Whether there is a <see cref="Problem"/>.</summary>
@@ -44,7 +44,7 @@ public sealed class FileWatch : IDisposable
         }
         catch (Exception e)
         {
-            // No content of a file is a reason to end a process that serves.
+            // Bad file contents must never end a running process.
             Report(e.Message);
         }
     }

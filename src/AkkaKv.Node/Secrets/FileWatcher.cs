@@ -3,10 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Secrets;
 
 /// <summary>Polls the secret and certificate files of one node. Safe from any thread.</summary>
-/// <remarks>
-/// It compares contents: Kubernetes swaps a symbolic link above the files, which neither their times nor inotify show reliably.
-/// A read may block on a network file system, so it has a thread of its own, which starts with the first watch.
-/// </remarks>
+/// <remarks>It compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may block on a network file system, so the watcher has its own thread, started with the first watch.</remarks>
 public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
 {
     private const int PeriodMs = 1000;
@@ -20,10 +17,8 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
     /// <summary>Watches a group of files that belong together.</summary>
     /// <param name="what">Names the group in the log.</param>
     /// <param name="paths">Lists the files, at every poll.</param>
-    /// <param name="apply">
-    /// Puts contents in force on the watcher's thread, and returns null or the reason why it cannot. It also gets the first contents, which may have changed since the caller read them.
-    /// </param>
-    /// <param name="log">For failures.</param>
+    /// <param name="apply">Applies the contents on the watcher's thread, and returns an error text or null. It is also called for the initial contents, which may have changed since the caller read them.</param>
+    /// <param name="log">Receives reload failures.</param>
     public FileWatch Watch(string what, Func<IEnumerable<string>> paths, Func<FileContents, string?> apply, ILog log)
     {
         var watch = new FileWatch(what, () => FileContents.Read(disk, paths()), apply, log);

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Secrets;
 
-/// <summary>Keeps the secrets of a node's settings equal to their files. The passwords of private keys are reloaded with the certificates instead.</summary>
+/// <summary>Reloads a node's secrets when their files change. The passwords of private keys are reloaded with the certificates instead.</summary>
 public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher watcher, ILog log)
 {
     private readonly FileWatch[] _watches =
@@ -13,7 +13,7 @@ public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher wa
             .Select(file => watcher.Watch(file.Setting, () => file.Paths, contents => Apply(file, contents, log), log)),
     ];
 
-    /// <summary>Whether one of the files cannot be used as it is now. Safe from any thread.</summary>
+    /// <summary>Whether one of the files is currently unusable. Safe from any thread.</summary>
     public bool HasFailed => _watches.Any(watch => watch.HasFailed);
 
     private static string? Apply(SecretFile file, FileContents contents, ILog log)

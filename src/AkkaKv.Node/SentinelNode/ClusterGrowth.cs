@@ -6,17 +6,15 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// How a cluster with shards arranges itself: a master whose shard is not declared at this sentinel is watched from now on, and shards that have too much give something to those that have too little.
-/// </summary>
+/// <summary>Grows and rebalances a sharded cluster: starts watching the masters of shards that are not declared at this sentinel, and moves slots from overloaded shards to underloaded ones.</summary>
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="profile">The sentinel's options.</param>
 /// <param name="masters">The watched masters.</param>
-/// <param name="places">The nodes' places, where nobody declares the shards.</param>
+/// <param name="places">The shard assignments; null if the shards are declared.</param>
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ClusterPlaces? places, ILog log)
 {
-    /// <summary>Time for a shard's master to report, and for every sentinel to hear the same replicas.</summary>
+    /// <summary>How long a shard may be without a master: time for the master to report, and for every sentinel to see the same replicas.</summary>
     private const long MasterlessMaxMs = 5_000;
 
     private readonly Dictionary<(string Host, int Port), string> _newcomers = [];
@@ -26,18 +24,15 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly RepeatedLines _repeated = new();
     private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.CanServe(shard, now) != false);
 
-    /// <summary>Whether a master is a shard's.</summary>
+    /// <summary>Whether a master name belongs to a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
-    /// <summary>
-    /// A node says which shard it belongs to. Returns the masters that are watched already and turn out to be shards' only now, after a restart of this sentinel: those that a node or, among shards that nobody
-    /// declares, that the sentinels have made. The latter may be over, and would be watched for ever.
-    /// </summary>
+    /// <summary>Handles a node's announcement of its shard. Returns the already watched masters that are only now recognised as shards, after a restart of this sentinel: those that a node names and, if the shards are not declared, those that the sentinels created. The latter may have ended, and would otherwise be watched forever.</summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
         var name = announcement.MasterName;
 
-        // A user has given up a shard whose nodes were lost, and new ones have its place.
+        // An operator has given up a shard whose nodes were lost, and new nodes now take it over.
         if (places is not null && masters.Find(name) is null)
             _joined.Remove(name);
         var isNamed = announcement.Knows is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(places is not null && ShardPlaces.IsOver(name, view));
@@ -52,7 +47,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return joining;
     }
 
-    /// <summary>A node says what it is.</summary>
+    /// <summary>Handles a data node's status report.</summary>
     public void Hear(DataNodeStatus status, ClusterView view, long now)
     {
         if (!status.IsMaster)
@@ -67,32 +62,32 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         var address = new HostPort(status.Host, status.Port);
         Watch(name, address);
 
-        // A shard that begins anew counts on from the failovers of the lost one. Otherwise everybody would keep its last master for the newer one.
+        // A recreated shard continues from the lost shard's epoch. Otherwise all nodes would treat the lost master as the newer one.
         if (view.Find(name) is { Epoch: > 0 } lost)
             masters.Find(name)?.Post(new ConfigurationRecalled(address, lost.Epoch + 1));
     }
 
-    /// <summary>A master tells its load. Returns what is to be moved now; null: nothing.</summary>
+    /// <summary>Handles a master's load report. Returns the move to request now, or null.</summary>
     public ShareAsked? Hear(ShardLoad load, ClusterView view, long now)
     {
         TakeOptions();
         if (_sharing.Hear(load, view, now) is not { } share)
             return null;
 
-        // A master that cannot give them is asked again with each report.
+        // Throttle the log: a master that cannot move the slots is asked again with each report.
         if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
             log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
         return new ShareAsked(share, view.Map.Version);
     }
 
-    /// <summary>What moves, and what is to move next, in words for an operator.</summary>
+    /// <summary>Describes the running and planned moves for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {
         TakeOptions();
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>A shard that has never had slots is not in the map. It is told from a master that a user has added by its name and its nodes.</summary>
+    /// <summary>Whether the sentinels created this shard. One that has never had slots is not in the map, so its name and nodes distinguish it from a master that an operator added.</summary>
     private static bool WasFounded(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);
@@ -105,10 +100,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>
-    /// After the sentinels have lost their state, a shard that owns slots may have only replicas, of a dead master or of each other. A node that they follow is then
-    /// watched as the master, so that a failover can replace it. All sentinels choose the smallest address.
-    /// </summary>
+    /// <summary>After the sentinels have lost their state, a shard that owns slots may have only replicas, which follow a dead master or each other. A node that they follow is then watched as the master, so that a failover can replace it. All sentinels choose the smallest address.</summary>
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)

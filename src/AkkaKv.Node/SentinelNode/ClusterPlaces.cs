@@ -6,9 +6,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Carries what data nodes say to <see cref="ShardPlaces"/>, and what that decides to the nodes.</summary>
+/// <summary>Passes the data nodes' reports to <see cref="ShardPlaces"/>, and sends its shard assignments to the nodes.</summary>
 /// <param name="settings">The sentinel's settings.</param>
-/// <param name="wanted">How large the shards are to be.</param>
+/// <param name="wanted">The wanted shard size.</param>
 /// <param name="profile">Knows the cluster's id.</param>
 /// <param name="masters">The watched masters.</param>
 /// <param name="slots">The slot map and the shards.</param>
@@ -23,7 +23,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     private ShardPlaces Places => field ??= new ShardPlaces(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
-    /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
+    /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
     public bool IsEmptied(string shardName, long now) => Places.IsEmptied(shardName, now);
 
     /// <inheritdoc cref="ShardPlaces.CanServe"/>
@@ -32,7 +32,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
     /// <inheritdoc cref="ShardPlaces.GetSpares"/>
     public IReadOnlyList<ZonedNode> GetSpares(long now) => Places.GetSpares(now);
 
-    /// <summary>A node says who it is, every second.</summary>
+    /// <summary>Handles a node's announcement, which arrives every second.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort address, long now)
     {
         if (announcement.Roles.Contains(RoleNames.Data))
@@ -48,7 +48,7 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
         Places.Look(slots.View, slots.HasNone, now);
     }
 
-    /// <summary>A data node says what it is.</summary>
+    /// <summary>Handles a data node's status report.</summary>
     public void Hear(DataNodeStatus status, ClusterView view, long now)
     {
         var node = new ShardNode(status.Host, status.Port);
@@ -64,10 +64,10 @@ internal sealed class ClusterPlaces(NodeSettings settings, FoundShards wanted, S
             Places.Hear(node, quorum.Members, view, now);
     }
 
-    /// <summary>A node was told to stop, and asks whether it may. Null: this sentinel cannot tell.</summary>
+    /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
     public LeaveVerdict? Hear(LeaveAsked asked, ClusterView view, long now) => Places.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
-    /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
+    /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Places.Explain(view, now);
 
     void IPlaceEffects.Place(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Place, new PlaceTold(shardName, nodes) { ClusterId = profile.ClusterId });

@@ -2,15 +2,15 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The users' scripts, as a sentinel's commands see them.</summary>
+/// <summary>The state of the notification and reconfiguration scripts, for a sentinel's commands.</summary>
 internal interface IScriptRunner
 {
-    /// <summary>The scripts that run or wait.</summary>
+    /// <summary>The running and queued scripts.</summary>
     IReadOnlyList<ScriptJob> Jobs { get; }
 
-    /// <summary>How many run now.</summary>
+    /// <summary>The number of running scripts.</summary>
     int RunningCount { get; }
 
-    /// <summary>SENTINEL DEBUG has changed how long they may take.</summary>
+    /// <summary>Applies the script timeouts that SENTINEL DEBUG has changed.</summary>
     void Change(SentinelTimings timings);
 }

@@ -5,10 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A sentinel's RESP connection to a data node: commands go out with what they are for, replies come back to the monitor with it.</summary>
+/// <summary>A sentinel's RESP connection to a data node. Each command has a tag, which is passed to the monitor with its reply.</summary>
 internal sealed class InstanceConnection : TcpConnection
 {
-    /// <summary>No reply that a sentinel asks for comes near it; an instance that sends more is not one.</summary>
+    /// <summary>The limit on unread input. No valid reply to a sentinel comes close, so a peer that exceeds it is not a data node.</summary>
     private const int UnreadMax = 4 * 1024 * 1024;
 
     private readonly int _link;
@@ -33,7 +33,7 @@ internal sealed class InstanceConnection : TcpConnection
         Send(output);
     }
 
-    /// <summary>Closes without telling the monitor, which has forgotten this link.</summary>
+    /// <summary>Closes the connection without notifying the monitor, which has already dropped this link.</summary>
     public void Drop()
     {
         _isDropped = true;
@@ -56,7 +56,7 @@ internal sealed class InstanceConnection : TcpConnection
                     _monitor.Post(new HelloHeard(value[2].Text));
                 continue;
             }
-            // A reply that nobody asked for breaks the order of all that follow, so it ends the link like any other nonsense.
+            // An unsolicited reply would misalign all later ones, so it closes the link like any other protocol error.
             if (status != ParseStatus.Ok || !_awaited.TryDequeue(out var tag))
             {
                 Close();
@@ -67,7 +67,7 @@ internal sealed class InstanceConnection : TcpConnection
         }
     }
 
-    /// <summary>What was published on the one channel that a sentinel listens to.</summary>
+    /// <summary>Whether the value is a message on the hello channel, the only one that a sentinel subscribes to.</summary>
     private static bool IsMessage(RespValue value) =>
         value is { Kind: RespKind.Array, Items.Count: 3 } && value[0].Text == "message" && value[1].Text == SentinelGreeting.Channel;
 

@@ -2,15 +2,15 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Decides when the <see cref="SentinelStateJournal"/> is written: one write at a time, and again a second after a failure.</summary>
 /// <param name="journal">The journal.</param>
-/// <param name="turns">The sentinel's turns.</param>
-/// <param name="failed">Told why a write has failed.</param>
+/// <param name="turns">The sentinel actor's scheduler.</param>
+/// <param name="failed">Called with the reason when a write fails.</param>
 internal sealed class JournalWriter(SentinelStateJournal journal, ITurnScheduler turns, Action<string> failed)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private bool _isScheduled;
 
-    /// <summary>Has the journal written after the messages that are waiting now, so that their changes share one fsync.</summary>
+    /// <summary>Schedules a write after the messages already in the mailbox, so that their changes share one fsync.</summary>
     public void Schedule()
     {
         if (_isScheduled)

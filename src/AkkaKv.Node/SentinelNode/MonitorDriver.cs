@@ -7,14 +7,14 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has written it.</summary>
 /// <param name="monitor">The monitor.</param>
-/// <param name="links">Its connections.</param>
+/// <param name="links">The monitor's connections.</param>
 /// <param name="sentinel">Writes the state, and carries messages to peers, nodes and clients.</param>
-/// <param name="slotMap">The version of the slot map that the sentinel has accepted last.</param>
+/// <param name="slotMap">Returns the version of the last slot map that the sentinel accepted.</param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="clock">The time.</param>
 internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
 {
-    /// <summary>How long all effects wait for the disk. After that, those that say nothing new go ahead: a full disk must not make a master look dead or end its lease.</summary>
+    /// <summary>How long all effects wait for the disk. After that, those that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its lease.</summary>
     private const long DiskPatienceMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
@@ -34,7 +34,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         Flush();
     }
 
-    /// <summary>Executes a client's command. The reply waits behind its effects, so a vote is durable before it is answered.</summary>
+    /// <summary>Executes a client's command. The reply is queued behind the command's effects, so a vote is durable before it is reported.</summary>
     public void OnCommand(ExecuteCommand command)
     {
         var output = new OutputBuffer();
@@ -57,7 +57,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         Step(new LeaseMessageArrived(forwarded.Message));
     }
 
-    /// <summary>A write has succeeded.</summary>
+    /// <summary>Resumes the effects after the state was saved.</summary>
     public void OnPersisted(StatePersisted persisted)
     {
         if (persisted.Ticket == _awaitedTicket)
@@ -65,7 +65,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         Perform();
     }
 
-    /// <summary>A write has failed. A client that has changed something gets an error now, instead of waiting while the disk is full. Votes are withheld.</summary>
+    /// <summary>Handles a failed save. A client that made a change gets an error now, instead of waiting while the disk is full. Votes are withheld.</summary>
     public void OnNotPersisted(StateNotPersisted failed)
     {
         if (_awaitedTicket == 0)
@@ -93,7 +93,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskPatienceMs)
         {
             _isDiskLate = true;
-            // What waits already comes first: a PING is not understood before AUTH.
+            // Queued effects go first, because a PING is refused before AUTH.
             for (var count = _todo.Count; count > 0; count--)
                 PerformOrKeep(_todo.Dequeue());
         }
@@ -110,7 +110,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
             _todo.Enqueue(effect);
     }
 
-    /// <summary>Whether it may be done before what the monitor has decided since is written down: a restart would forget nothing that somebody was told.</summary>
+    /// <summary>Whether an effect may run before the monitor's latest decisions are saved, because it reveals nothing that a restart could lose.</summary>
     private bool SaysNothingNew(object effect) => effect switch
     {
         OpenLink or CloseLink => true,
@@ -120,7 +120,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         _ => false,
     };
 
-    /// <summary>A quorum's epoch is given only once, so a new one must be on the disk first, even for the process that has the lease.</summary>
+    /// <summary>A quorum epoch is granted only once, so a new one must be saved first, even for the current lease holder.</summary>
     private bool IsRenewal(LeaseGrant grant) =>
         _lastGrant is { } last && (grant.RunId, grant.Epoch, grant.IsEstablished) == (last.RunId, last.Epoch, last.IsEstablished);
 
@@ -162,7 +162,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         }
     }
 
-    /// <summary>Each state replaces the one before, so all that wait share one write. The effects between them then leave after a newer state is durable, as if the network had delayed them.</summary>
+    /// <summary>Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the network had delayed them.</summary>
     private Persist TakeNewest(Persist newest)
     {
         for (var count = _todo.Count; count > 0; count--)
@@ -177,7 +177,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         return newest;
     }
 
-    /// <summary>Most steps leave the deadline where it is, or put it off. A timer that comes too early costs one step, which is less than a new one for each.</summary>
+    /// <summary>Most steps keep or postpone the deadline, so the timer is reset only for an earlier one. An early timer costs one step, which is cheaper than a new timer per step.</summary>
     private void ScheduleDeadline()
     {
         if (monitor.NextDeadline >= _timerAt)
@@ -192,9 +192,9 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         Step(TimePassed.Instance);
     }
 
-    /// <summary>A reply behind the effects of its command.</summary>
+    /// <summary>A reply that is queued behind the effects of its command.</summary>
     /// <param name="Answered">The reply.</param>
-    /// <param name="IsChange">The command has changed what is to be written down.</param>
-    /// <param name="IsVote">It may say for whom this sentinel has voted, which must never be forgotten once it was said.</param>
+    /// <param name="IsChange">Whether the command changed state that must be saved.</param>
+    /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
     private sealed record HeldAnswer(CommandAnswered Answered, bool IsChange, bool IsVote);
 }

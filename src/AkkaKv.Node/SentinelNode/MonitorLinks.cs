@@ -8,7 +8,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A monitor's RESP connections, by the numbers that it has given them. Translates what happens on them into the monitor's inputs.</summary>
+/// <summary>A monitor's RESP connections, keyed by its link numbers. Translates their events into monitor inputs.</summary>
 /// <param name="monitor">The monitor's actor.</param>
 /// <param name="network">The network.</param>
 /// <param name="tls">The certificates; null: without TLS.</param>
@@ -19,7 +19,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     private readonly HashSet<int> _connecting = [];
     private readonly ActorConnects _connects = new(network);
 
-    /// <summary>The input that a reply is to the monitor.</summary>
+    /// <summary>Converts a reply to a monitor input.</summary>
     public static SentinelInput Translate(LinkReply reply)
     {
         if (reply.Tag == CommandTag.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
@@ -52,7 +52,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         _connects.Take(result.Socket);
         if (!_connecting.Remove(link))
         {
-            // The monitor has stopped waiting for it.
+            // The monitor has abandoned this attempt.
             result.Socket?.Dispose();
             return [];
         }
@@ -81,7 +81,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
             connection.Drop();
     }
 
-    /// <summary>Closes all connections, those that are still being made too.</summary>
+    /// <summary>Closes all connections, including those still being opened.</summary>
     public void CloseAll()
     {
         _connects.Close();

@@ -5,14 +5,14 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Translates between the cluster's messages and the monitors: what nodes report goes to the monitors that it concerns, and the nodes learn where the masters are.</summary>
+/// <summary>Translates between cluster messages and the monitors: routes node reports to the monitors concerned, and sends the masters' addresses to the nodes.</summary>
 /// <param name="masters">The watched masters.</param>
 /// <param name="peers">The other sentinels.</param>
 /// <param name="shards">Null if the cluster has no shards.</param>
-/// <param name="ownNode">This node's actor, which tells the others.</param>
+/// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
 internal sealed class NodeReports(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
 {
-    /// <summary>A node has announced itself. It is told the masters in case it has missed a failover; a node of a shard is told only its own.</summary>
+    /// <summary>Handles a node's announcement. The node is sent the current masters in case it missed a failover; a node of a shard gets only its own.</summary>
     public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         shards?.Hear(announcement, node, sender);
@@ -40,7 +40,7 @@ internal sealed class NodeReports(WatchedMasters masters, SentinelPeers peers, S
         masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
     }
 
-    /// <summary>A data node or a router knows later failovers than this sentinel has told it of.</summary>
+    /// <summary>A data node or router reports later failovers than this sentinel knows.</summary>
     public void OnShardsRecalled(ShardsTold told)
     {
         foreach (var shard in told.Shards)

@@ -4,16 +4,13 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// A client of the sentinel's RESP port. Its requests are copied and told to the sentinel actor; the next bytes are read when they are answered, so
-/// a client cannot make work faster than it is done.
-/// </summary>
+/// <summary>A client of the sentinel's RESP port. Its requests are copied and posted to the sentinel actor. Reading resumes only when they are answered, so a client cannot queue work faster than it is done.</summary>
 internal sealed class SentinelClientConnection : TcpConnection
 {
     /// <summary>The longest argument that is accepted; no command of a sentinel needs more.</summary>
     private const int ArgumentLengthMax = 64 * 1024;
 
-    /// <summary>Events waiting for a listener that does not read; beyond it the listener is disconnected, as Redis does with 32 MB.</summary>
+    /// <summary>The limit on unsent output, beyond which a slow subscriber is disconnected. Redis's limit is 32 MB.</summary>
     private const long UnsentMax = 8 * 1024 * 1024;
 
     private readonly IMailbox _sentinel;
@@ -23,7 +20,7 @@ internal sealed class SentinelClientConnection : TcpConnection
     public SentinelClientConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox sentinel)
         : base(socket, traffic) => _sentinel = sentinel;
 
-    /// <summary>Reads on: everything told before is answered.</summary>
+    /// <summary>Resumes reading after all posted requests are answered.</summary>
     public void ReadOn() => ContinueReceiving();
 
     /// <summary>Sends replies or events; a client that lets too many of them pile up is disconnected.</summary>

@@ -7,14 +7,11 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// The clients of the sentinel's RESP port and what each of them waits for. Requests of one client are answered in order: while a monitor works at one,
-/// the next ones wait.
-/// </summary>
+/// <summary>The clients of the sentinel's RESP port and their pending requests. Each client is answered in order: while a monitor handles one request, the next ones wait.</summary>
 /// <param name="masters">The watched masters.</param>
-/// <param name="directory">What SENTINEL commands work on.</param>
-/// <param name="statistics">What INFO says about the process.</param>
-/// <param name="shutdown">What SHUTDOWN does.</param>
+/// <param name="directory">The state that SENTINEL commands work on.</param>
+/// <param name="statistics">Provides the process figures for INFO.</param>
+/// <param name="shutdown">Performs SHUTDOWN.</param>
 /// <param name="access">The users.</param>
 /// <param name="clock">The time.</param>
 internal sealed class SentinelClients(
@@ -27,16 +24,16 @@ internal sealed class SentinelClients(
     /// <summary>The status of the cluster, for operators.</summary>
     public IStatusSource? Status { get; init; }
 
-    /// <summary>How many are connected.</summary>
+    /// <summary>The number of connected clients.</summary>
     public int Count => _clients.Count;
 
-    /// <summary>How many listen to events.</summary>
+    /// <summary>The number of clients subscribed to events.</summary>
     public int ListenerCount => _clients.Values.Count(client => client.Session.IsSubscribed);
 
-    /// <summary>How many have been connected so far.</summary>
+    /// <summary>The total number of connections accepted.</summary>
     public long ConnectionsReceived { get; private set; }
 
-    /// <summary>How many requests have come so far.</summary>
+    /// <summary>The total number of requests received.</summary>
     public long RequestsReceived { get; private set; }
 
     private static ReadOnlySpan<byte> MonitorFailed => "-ERR The monitor of this master failed and was replaced; the command may not have been executed\r\n"u8;
@@ -58,7 +55,7 @@ internal sealed class SentinelClients(
         connection.StartReceiving();
     }
 
-    /// <summary>A client has gone.</summary>
+    /// <summary>A client has disconnected.</summary>
     public void Remove(SentinelClientConnection connection) => _clients.Remove(connection);
 
     /// <summary>The sections of INFO; all when none is named.</summary>
@@ -71,7 +68,7 @@ internal sealed class SentinelClients(
             connection.Close();
     }
 
-    /// <summary>Requests arrived; executes those that need nobody else.</summary>
+    /// <summary>Handles new requests; those that need no monitor are executed at once.</summary>
     public void OnRequests(RequestsArrived arrived)
     {
         if (!_clients.TryGetValue(arrived.Connection, out var client))
@@ -94,7 +91,7 @@ internal sealed class SentinelClients(
         CloseIfComplete(answer.Ticket, ticket);
     }
 
-    /// <summary>A monitor has ended and will not answer. One that has failed is replaced, and its requests are not repeated: one of them may have been the cause.</summary>
+    /// <summary>Fails the requests of a monitor that has ended. A crashed monitor is replaced, but its requests are not repeated, because one of them may have caused the crash.</summary>
     public void OnMonitorGone(IMailbox monitor)
     {
         var error = masters.Replace(monitor) ? MonitorFailed : "-ERR No such master with that name\r\n"u8;
@@ -105,7 +102,7 @@ internal sealed class SentinelClients(
         }
     }
 
-    /// <summary>An event happened: to all who listen.</summary>
+    /// <summary>Publishes an event to all subscribers.</summary>
     public void Publish(string channel, string message)
     {
         foreach (var client in _clients.Values.ToList())
@@ -150,10 +147,7 @@ internal sealed class SentinelClients(
         client.Connection.ReadOn();
     }
 
-    /// <summary>
-    /// Users may have changed: ends the connections whose user is gone, or may not hear any more what they listen to. True if the one that did it, which still reads its reply,
-    /// is among them.
-    /// </summary>
+    /// <summary>After an ACL change, closes the connections whose user was deleted or has lost access to their subscriptions. Returns true if that includes the calling client, which still gets its reply.</summary>
     private bool EndRefused(Client client)
     {
         var refused = _clients.Values.Where(other => !other.Session.MayStay).ToList();
@@ -187,7 +181,7 @@ internal sealed class SentinelClients(
             case "publish":
                 if (SentinelGreeting.Parse(request[2]) is { } greeting)
                     masters.Find(greeting.MasterName)?.Post(new HelloHeard(request[2]));
-                // Redis's sentinels answer 1 whatever it was.
+                // Redis Sentinel always answers 1.
                 reply.Integer(1);
                 break;
             case "client" when request.Is(1, "list"):
@@ -270,7 +264,7 @@ internal sealed class SentinelClients(
             End(victim, killer);
     }
 
-    /// <summary>Whoever ends himself still reads that he did.</summary>
+    /// <summary>A client that kills its own connection still gets the reply.</summary>
     private static void End(Client victim, Client killer)
     {
         if (victim != killer)
@@ -299,7 +293,7 @@ internal sealed class SentinelClients(
 
     private sealed record Ticket(Client Client, SentinelRoute Route)
     {
-        /// <summary>The master's name for each monitor that got the request. By now the name may have another monitor.</summary>
+        /// <summary>The master name for each monitor that got the request. The name may have a different monitor by now.</summary>
         public Dictionary<IMailbox, string> Asked { get; } = [];
 
         public Dictionary<string, byte[]> Answers { get; } = new(StringComparer.Ordinal);

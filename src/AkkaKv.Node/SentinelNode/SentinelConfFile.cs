@@ -7,18 +7,15 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// The sentinel.conf that a sentinel was started with. As Redis's sentinel does, it writes there what it learns: people and scripts look into that file for the master. What counts at the next start is
-/// the sentinel's own state, so a file that cannot be written is no problem, and nothing waits for it.
-/// </summary>
+/// <summary>The sentinel.conf that a sentinel was started with. Like Redis Sentinel, the sentinel writes its state there, because operators and scripts look up the master in that file. The next start uses the sentinel's own state file instead, so a failed write is harmless and nothing waits for it.</summary>
 /// <param name="disk">The disk.</param>
 /// <param name="settings">The node's settings.</param>
 /// <param name="path">The file.</param>
-/// <param name="workers">Writes it in the background.</param>
-/// <param name="log">Told once if it cannot be written.</param>
+/// <param name="workers">Write the file in the background.</param>
+/// <param name="log">Gets one line if the file cannot be written.</param>
 internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string path, IWorkers workers, ILog log)
 {
-    /// <summary>Changes come several at a time.</summary>
+    /// <summary>Writes are delayed by this time, because changes come in bursts.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
@@ -32,7 +29,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             workers.RunAfter(Delay, Write);
     }
 
-    /// <summary>Writes what still waits.</summary>
+    /// <summary>Writes the pending state, if there is one.</summary>
     public void Write()
     {
         lock (_gate)
@@ -69,7 +66,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         yield return new RedisConfParameter("sentinel current-epoch", [new RedisConfLine(Text(state.Masters.Select(master => master.CurrentEpoch).DefaultIfEmpty().Max()))]);
     }
 
-    /// <summary>A master's lines. All masters have every option, so that what one has no longer goes from the file.</summary>
+    /// <summary>Adds a master's lines. Every option is listed even if it has no value, so that obsolete lines are removed from the file.</summary>
     private static void Add(Dictionary<string, List<RedisConfLine>> lines, MasterSettings master, MasterState? known)
     {
         var address = known?.Address ?? master.Address;
@@ -99,7 +96,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             of.AddRange(more);
         }
 
-        // A line has a character for each byte.
+        // Lines are Latin-1 strings, one character per byte.
         string Of(string value) => System.Text.Encoding.Latin1.GetString(System.Text.Encoding.UTF8.GetBytes($"{master.Name} {value}"));
     }
 

@@ -5,19 +5,19 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>From a node's settings to what the core of the sentinel knows.</summary>
+/// <summary>Converts a node's settings into the inputs of the sentinel core.</summary>
 internal static class SentinelConfiguration
 {
-    /// <summary>Those who may vote, by their ids; a sentinel for which none are declared votes alone. Null: whoever watches the same master.</summary>
+    /// <summary>The declared voters' ids; a sentinel without declared voters votes alone. Null if all sentinels that watch the same master vote.</summary>
     public static DeclaredVoters? Voters(NodeSettings settings) => settings.FindsVoters ? null
         : settings.Sentinel.Voters.Count == 0 ? DeclaredVoters.Of(SentinelIds.Of(settings.Cluster.Name, settings.Name))
         : DeclaredVoters.Of(
             [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(settings.Cluster.Name, name))],
             [.. settings.Sentinel.Voters.Where(SentinelIds.Is)]);
 
-    /// <summary>What this sentinel remembers, with the id that it has now: by its name, or, where sentinels find each other, the one that it began with.</summary>
+    /// <summary>The saved state with the sentinel's current id. The id is derived from its name or, where sentinels discover each other, kept from its first start.</summary>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="remembered">What was written down; null at the very first start.</param>
+    /// <param name="remembered">The saved state; null at the very first start.</param>
     /// <param name="random">The source of a new id.</param>
     public static SentinelState Identify(NodeSettings settings, SentinelState? remembered, IRandomSource random)
     {
@@ -39,7 +39,7 @@ internal static class SentinelConfiguration
         };
     }
 
-    /// <summary>What is declared to be known of a master, for as long as nothing was learned of it; null for nothing.</summary>
+    /// <summary>A master's initial state from the configuration, used until the sentinel has saved its own; null if none is configured.</summary>
     public static MasterState? Known(SentinelSettings settings, string masterName)
     {
         if (settings.Masters.FirstOrDefault(declared => declared.Name == masterName) is not { } master || (!master.Known.IsAny && settings.CurrentEpoch == 0))
@@ -56,7 +56,7 @@ internal static class SentinelConfiguration
             [.. known.Sentinels.Select(sentinel => new KnownSentinel(sentinel.Id, Address(sentinel.Address)))],
             null)
         {
-            // The declaration stays where it is: after the loss of the disk it would be long out of date.
+            // The configuration is never updated, so after a disk loss it may be long out of date.
             MayHaveForgotten = true,
             IsConfirmed = known.Sentinels.Count > 0,
         };
@@ -103,9 +103,7 @@ internal static class SentinelConfiguration
         AwaitsRestore = state.AwaitsRestore,
     };
 
-    /// <summary>
-    /// What is watched from the start: the declared masters without those that SENTINEL REMOVE took away, and those that SENTINEL MONITOR added.
-    /// </summary>
+    /// <summary>The masters to watch at startup: the declared ones except those removed by SENTINEL REMOVE, plus those added by SENTINEL MONITOR.</summary>
     public static IEnumerable<MasterSettings> WatchedAtStart(NodeSettings settings, SentinelState state)
     {
         var declared = settings.Sentinel.Masters.Select(Master).ToList();

@@ -5,12 +5,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The part of a sentinel's view that is not about masters. Only operators read it.</summary>
+/// <summary>Builds the part of a sentinel's view that does not concern masters. Only operators read it.</summary>
 internal sealed class SentinelDescription(NodeSettings settings, SentinelProfile profile, SentinelShards? shards)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
-    /// <summary>Remembers the voters' zones, which they cannot tell once they are down.</summary>
+    /// <summary>Records the voters' zones, which they cannot report once they are down.</summary>
     public void Hear(NodeAnnouncement node)
     {
         if (profile.Voters?.Includes(node.Id) == true)
@@ -27,7 +27,7 @@ internal sealed class SentinelDescription(NodeSettings settings, SentinelProfile
         IsBalancePaused = profile.Options.Balance == false,
     };
 
-    /// <summary>A process that also holds data announces its data port, and not its sentinel's.</summary>
+    /// <summary>A process that also holds data announces its data port, so its sentinel address is left empty.</summary>
     private ProcessOutlook DescribeVoter(string name)
     {
         var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);

@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>What the SENTINEL commands read and change, apart from the state of a single master.</summary>
+/// <summary>The sentinel-wide state that SENTINEL commands read and change, as opposed to the state of a single master.</summary>
 internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
     : ISentinelDirectory
 {
@@ -52,7 +52,7 @@ internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters 
     /// <inheritdoc/>
     public void ChangeOptions(SentinelOptions options)
     {
-        // Kept options override the configuration from then on, which the end of a restore must not cause.
+        // Saved options override the configuration from then on, so the end of a restore must not save them.
         if (profile.Options.AwaitsRestore && !options.AwaitsRestore)
         {
             profile.Options = profile.Options with { AwaitsRestore = false };

@@ -4,15 +4,12 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// A sentinel's id: 40 hexadecimal digits, as Redis's. Made from the names of the cluster and of the node, so that every sentinel knows the ids of
-/// all declared voters from the configuration, and a sentinel that lost its disk is the same voter as before. Where sentinels find each other it is random: their names may be the same.
-/// </summary>
+/// <summary>Sentinel ids: 40 hexadecimal digits, as in Redis. An id is derived from the cluster and node names, so every sentinel can compute the ids of all declared voters, and a sentinel that lost its disk remains the same voter. Where sentinels discover each other the id is random, because their names may be equal.</summary>
 public static class SentinelIds
 {
     private const int Digits = 40;
 
-    /// <summary>Whether a text is an id and not a name: then it is a Redis Sentinel's, whose id nobody can compute.</summary>
+    /// <summary>Whether a text is an id rather than a name. Redis Sentinels are declared by id, because theirs cannot be computed.</summary>
     public static bool Is(string text) => text.Length == Digits && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>An id that no other sentinel has.</summary>

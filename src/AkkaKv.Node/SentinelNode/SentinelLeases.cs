@@ -22,6 +22,6 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
             master.Post(grant);
     }
 
-    /// <summary>A new shard is watched in a moment. Only its monitor can tell the master that its quorum has never acknowledged a write.</summary>
+    /// <summary>A new shard will be watched in a moment, and only its monitor can confirm to the master that its quorum has never acknowledged a write.</summary>
     private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
 }

@@ -6,10 +6,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Decides between the configured and the remembered passwords with which a sentinel logs in at others.</summary>
+/// <summary>Chooses between the configured and the saved passwords that a sentinel uses for outgoing connections.</summary>
 internal sealed class SentinelLogins(NodeSettings settings)
 {
-    /// <summary>The configured login at a master's nodes.</summary>
+    /// <summary>The configured login for a master and its replicas.</summary>
     public ConfiguredLogin AtMaster(string name)
     {
         var declared = settings.Sentinel.Masters.FirstOrDefault(master => master.Name == name);
@@ -17,7 +17,7 @@ internal sealed class SentinelLogins(NodeSettings settings)
         return new ConfiguredLogin(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password), IsOnlyDefault: declared is null && !settings.HasShards);
     }
 
-    /// <summary>The login at Redis Sentinels. Like Redis, a sentinel uses its own password if no other is given.</summary>
+    /// <summary>The login for Redis Sentinel peers. As in Redis, a sentinel uses its own password if no other is given.</summary>
     public Credentials AtPeers(SentinelOptions options)
     {
         if (options.SentinelPassword.Length > 0)
@@ -28,7 +28,7 @@ internal sealed class SentinelLogins(NodeSettings settings)
     /// <summary>The configured <c>sentinel-pass</c>. Options are written to the state file, so a password from a file is not among them.</summary>
     public string PeerOption => settings.IsFromFile(settings.Sentinel.PeerPassword) ? "" : settings.Sentinel.PeerPassword.Current;
 
-    /// <summary>The state with the configured passwords in the place of outdated ones.</summary>
+    /// <summary>The state with outdated passwords replaced by the configured ones.</summary>
     public SentinelState Refresh(SentinelState state, ILog log)
     {
         var mark = PasswordMark.Of(settings.Sentinel.PeerPassword.Current);

@@ -4,19 +4,19 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A monitor wants its state on disk; answered with <see cref="StatePersisted"/> once it is.</summary>
+/// <summary>A monitor's request to save its state; answered with <see cref="StatePersisted"/> once it is durable.</summary>
 internal sealed record PersistState(MasterState State, long Ticket);
 
 /// <summary>The state of that ticket, and all before it, are durable.</summary>
 internal sealed record StatePersisted(long Ticket);
 
-/// <summary>The disk does not take the state; it is tried again, and whoever waits for a change of his own is told.</summary>
+/// <summary>Saving the state failed and will be retried. Clients waiting for their own change get an error.</summary>
 internal sealed record StateNotPersisted(string Problem);
 
 /// <summary>A client's command for a monitor; answered with <see cref="CommandAnswered"/>.</summary>
 internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, int RespVersion);
 
-/// <summary>A monitor's reply, as the client shall read it.</summary>
+/// <summary>A monitor's reply, encoded for the client.</summary>
 internal sealed record CommandAnswered(long Ticket, string MasterName, byte[] Reply);
 
 /// <summary>A master's message about its lease, on its way to the monitor.</summary>
@@ -27,19 +27,19 @@ internal sealed record LeaseMessageForwarded(LeaseMessage Message, IMailbox Mast
 /// <summary>A client has connected.</summary>
 internal sealed record ClientAccepted(ConnectedSocket Socket);
 
-/// <summary>A client sent something.</summary>
+/// <summary>Requests have arrived from a client.</summary>
 /// <param name="Connection">The client.</param>
 /// <param name="Requests">Its requests, in order.</param>
-/// <param name="ProtocolError">What is wrong behind them, in Redis's words; then the connection ends.</param>
+/// <param name="ProtocolError">Redis's error text for invalid input after the requests, which closes the connection; null if there is none.</param>
 internal sealed record RequestsArrived(SentinelClientConnection Connection, IReadOnlyList<SentinelArguments> Requests, string? ProtocolError);
 
-/// <summary>A client has gone.</summary>
+/// <summary>A client has disconnected.</summary>
 internal sealed record ClientGone(SentinelClientConnection Connection);
 
 /// <summary>A reply arrived on the link of a monitor.</summary>
 internal sealed record LinkReply(int Link, CommandTag Tag, RespValue Value);
 
-/// <summary>A link of a monitor ended by itself.</summary>
+/// <summary>A monitor's link was closed by the peer or the network.</summary>
 internal sealed record LinkEnded(int Link);
 
 /// <summary>An attempt to connect ended.</summary>

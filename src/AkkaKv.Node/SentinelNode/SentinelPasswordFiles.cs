@@ -5,12 +5,12 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Applies a sentinel's password files to its port and to its logins at others. Connections that are logged in stay.</summary>
+/// <summary>Applies a sentinel's password files to its port and its outgoing logins. Connections that are already logged in stay open.</summary>
 internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, ITurnScheduler turns, ILog log) : IDisposable
 {
     private readonly List<IDisposable> _subscriptions = [];
 
-    /// <summary>Applies them now, and after each change.</summary>
+    /// <summary>Applies the password files now, and after each change.</summary>
     public void Start(NodeSettings settings, PortAccess port)
     {
         var sentinel = settings.Sentinel;
@@ -28,14 +28,14 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
             OnChange(secret, RefreshLogins);
     }
 
-    /// <summary>Stops following the files.</summary>
+    /// <summary>Stops watching the files.</summary>
     public void Dispose() => _subscriptions.ForEach(subscription => subscription.Dispose());
 
     private void OnChange(RotatingSecret secret, Action apply) => _subscriptions.Add(secret.Subscribe(_ => turns.Post(apply)));
 
     private void RefreshLogins()
     {
-        // No write is needed now, because a start comes to the same result.
+        // No need to save now, because the next start computes the same result.
         journal.Change(profile.Logins.Refresh(journal.State, log));
         if (journal.State.Options is { } options)
             profile.Options = profile.Options with { SentinelPassword = options.SentinelPassword };

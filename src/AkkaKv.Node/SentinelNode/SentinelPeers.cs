@@ -5,7 +5,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Where the other sentinels of the cluster are, learned from their nodes' announcements and from their own messages.</summary>
+/// <summary>The addresses of the cluster's other sentinels, learned from their nodes' announcements and from their own messages.</summary>
 internal sealed class SentinelPeers(string myId, IClusterLinks links)
 {
     private readonly Dictionary<string, IMailbox> _peers = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     /// <summary>The sentinels met so far, with the addresses of their RESP ports.</summary>
     public IEnumerable<PeerFound> Found => _addresses.Select(known => new PeerFound(known.Key, known.Value));
 
-    /// <summary>A node has announced itself. Returns its sentinel, if it has one whose address was not known.</summary>
+    /// <summary>Handles a node's announcement. Returns its sentinel if it runs one whose address is new.</summary>
     public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
@@ -31,17 +31,17 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
         return new PeerFound(announcement.Id, address);
     }
 
-    /// <summary>A sentinel has sent a message. Answers go to its sender.</summary>
+    /// <summary>Records the mailbox of a sentinel that has sent a message, for later answers.</summary>
     public void Heard(string id, IMailbox sentinel)
     {
         if (id != myId)
             _peers[id] = sentinel;
     }
 
-    /// <summary>Tells one sentinel, if it is known.</summary>
+    /// <summary>Sends a message to one sentinel, if it is known.</summary>
     public void Tell(string id, object message) => _peers.GetValueOrDefault(id)?.Post(message);
 
-    /// <summary>Tells all.</summary>
+    /// <summary>Sends a message to all other sentinels.</summary>
     public void TellAll(object message)
     {
         foreach (var peer in _peers.Values)

@@ -14,14 +14,14 @@ internal sealed class SentinelPort(SentinelSettings settings, SentinelClients cl
     private IListener? _listener;
 
     /// <summary>Opens the port, but does not accept yet.</summary>
-    /// <exception cref="PortException">It cannot be opened.</exception>
+    /// <exception cref="PortException">The port cannot be opened.</exception>
     public IPEndPoint Open()
     {
         _listener = network.Listen(settings.Host, settings.Port, settings.TlsPort, Backlog, tls, socket => sentinel.Post(new ClientAccepted(socket)));
         return _listener.EndPoints[0];
     }
 
-    /// <summary>Begins to accept.</summary>
+    /// <summary>Starts accepting connections.</summary>
     public void Start() => _listener?.Start();
 
     /// <summary>A client has connected.</summary>

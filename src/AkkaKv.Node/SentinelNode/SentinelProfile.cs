@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>What holds for a sentinel as a whole, whichever masters it watches. The caller of a setter tells the monitors.</summary>
+/// <summary>A sentinel's identity and settings that apply to all its masters. After changing a property, the caller must notify the monitors.</summary>
 internal sealed class SentinelProfile
 {
     /// <summary>The profile at the start.</summary>
@@ -28,10 +28,10 @@ internal sealed class SentinelProfile
     /// <summary>The configuration.</summary>
     public SentinelSettings Settings { get; }
 
-    /// <summary>The version that it reports.</summary>
+    /// <summary>The Redis version that the sentinel reports.</summary>
     public RedisVersion RedisVersion { get; }
 
-    /// <summary>The zone that it names; empty: none.</summary>
+    /// <summary>The sentinel's zone; empty if not set.</summary>
     public string Zone { get; }
 
     /// <summary>This sentinel's id.</summary>
@@ -43,13 +43,13 @@ internal sealed class SentinelProfile
     /// <summary>The settings of a master that is added at run time.</summary>
     public MasterSettings MasterDefaults { get; }
 
-    /// <summary>Its logins at others.</summary>
+    /// <summary>The sentinel's outgoing logins.</summary>
     public SentinelLogins Logins { get; }
 
-    /// <summary>What SENTINEL CONFIG SET changes.</summary>
+    /// <summary>The options that SENTINEL CONFIG SET changes.</summary>
     public SentinelOptions Options { get; set; }
 
-    /// <summary>What SENTINEL DEBUG changes.</summary>
+    /// <summary>The timings that SENTINEL DEBUG changes.</summary>
     public SentinelTimings Timings { get; set; }
 
     /// <summary>See <see cref="ClusterIds"/>.</summary>

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A sentinel's work in a cluster with shards: passes what it hears to the slot agreement, the cluster's growth and the assignment of nodes, in the order that they depend on.</summary>
+/// <summary>A sentinel's work in a sharded cluster: passes incoming messages to the slot agreement, the cluster's growth and the shard assignment, in dependency order.</summary>
 internal sealed class SentinelShards
 {
     private readonly SentinelProfile _profile;
@@ -33,10 +33,10 @@ internal sealed class SentinelShards
 
     private long Now => _clock.SentinelMs();
 
-    /// <summary>What is about to happen, in words for an operator.</summary>
+    /// <summary>Describes the planned moves and assignments for an operator.</summary>
     public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _places?.Explain(Slots.View, Now) ?? []];
 
-    /// <summary>Another sentinel's message about the slot map has come; null: time has passed.</summary>
+    /// <summary>Handles another sentinel's message about the slot map, or a timer if the message is null.</summary>
     public void Step(SlotMessage? message)
     {
         Slots.Step(message);
@@ -50,7 +50,7 @@ internal sealed class SentinelShards
         ScheduleStep();
     }
 
-    /// <summary>A data node hands in its slot map.</summary>
+    /// <summary>A data node sends its saved slot map.</summary>
     public void Hear(SlotMapRecalled recalled)
     {
         Slots.Hear(recalled);
@@ -82,10 +82,10 @@ internal sealed class SentinelShards
             Slots.Learn(summary);
     }
 
-    /// <summary>A master reports its load. Returns what is to be moved now, if anything.</summary>
+    /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
     public ShareAsked? Hear(ShardLoadTold told) => _growth.Hear(told.Load, Slots.View, Now);
 
-    /// <summary>A node asks whether it may stop. There is no answer if the shards are declared, or this sentinel cannot tell.</summary>
+    /// <summary>Answers a node's request to stop. There is no answer if the shards are declared, or this sentinel cannot decide.</summary>
     public LeaveAnswered? Hear(LeaveAsked asked) => _places?.Hear(asked, Slots.View, Now) is { } verdict ? new LeaveAnswered(verdict) : null;
 
     private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShards), Slots.NextDeadline, Now, () => Step(null));

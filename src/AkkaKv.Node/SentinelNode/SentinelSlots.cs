@@ -5,21 +5,18 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// The shards of a cluster as a sentinel looks after them: agrees with the others on the slot map, writes down what it must not forget, and tells the nodes which shard has which slots and
-/// who its nodes are.
-/// </summary>
-/// <param name="agreement">Its part in the agreement.</param>
-/// <param name="journal">The sentinel's memory.</param>
-/// <param name="writer">Writes it.</param>
+/// <summary>A sentinel's management of the slot map: agrees on it with the other sentinels, saves the agreement's state, and sends each shard's slots and nodes to all nodes.</summary>
+/// <param name="agreement">This sentinel's part in the agreement.</param>
+/// <param name="journal">The sentinel's persistent state.</param>
+/// <param name="writer">Writes the journal.</param>
 /// <param name="peers">The other sentinels.</param>
-/// <param name="ownNode">This node's actor, which tells all nodes.</param>
+/// <param name="ownNode">This node's actor, which forwards updates to all nodes.</param>
 /// <param name="clock">The time.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class SentinelSlots(
     SlotAgreement agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
 {
-    /// <summary>How long the sentinel is without a map before it says why, and how often it says so again.</summary>
+    /// <summary>How long the sentinel is without a map before it logs why, and how often it repeats that.</summary>
     private const long ExplainAfterMs = 5_000;
     private const long ExplainEveryMs = 30_000;
 
@@ -30,10 +27,10 @@ internal sealed class SentinelSlots(
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
     private long _acceptedVersion = agreement.AcceptedVersion;
 
-    /// <summary>What this sentinel tells the nodes.</summary>
+    /// <summary>The view that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>See <see cref="SlotAgreement.AcceptedVersion"/>. May be asked by any thread.</summary>
+    /// <summary>See <see cref="SlotAgreement.AcceptedVersion"/>. Safe from any thread.</summary>
     public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
 
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
@@ -43,7 +40,7 @@ internal sealed class SentinelSlots(
     public void Step(SlotMessage? message)
     {
         agreement.Step(clock.SentinelMs(), message, _outbox);
-        // Before anybody hears that it was accepted.
+        // Publish the version before any message reports the map as accepted.
         Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
         foreach (var effect in _outbox)
             _todo.Enqueue(effect);
@@ -56,9 +53,9 @@ internal sealed class SentinelSlots(
     }
 
     /// <summary>A process has announced itself. A data node of this cluster that has seen a newer map than this sentinel is asked for it.</summary>
-    /// <param name="announcement">What it says.</param>
-    /// <param name="node">Its actor.</param>
-    /// <param name="clusterId">What this sentinel says about its own cluster.</param>
+    /// <param name="announcement">The announcement.</param>
+    /// <param name="node">The announcing node's actor.</param>
+    /// <param name="clusterId">The cluster id that this sentinel claims.</param>
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
         if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
@@ -70,7 +67,7 @@ internal sealed class SentinelSlots(
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
-    /// <summary>A data node hands in its map.</summary>
+    /// <summary>Handles the slot map that a data node has saved.</summary>
     public void Hear(SlotMapRecalled recalled)
     {
         if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
@@ -79,7 +76,7 @@ internal sealed class SentinelSlots(
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
-    /// <summary>A data node asks for a change of the map. Where it is not possible any more nothing happens: the node hears of the newer map, or asks again.</summary>
+    /// <summary>Handles a data node's request to change the map. A change that is no longer possible is ignored: the node will get the newer map, or ask again.</summary>
     public void Change(SlotChange change)
     {
         if (!agreement.MayPropose || agreement.IsBehindDataNodes || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)
@@ -88,14 +85,14 @@ internal sealed class SentinelSlots(
         Step(null);
     }
 
-    /// <summary>A master or its replicas look different now.</summary>
+    /// <summary>Updates a shard after its master or replicas have changed.</summary>
     public void Learn(MasterSummary master)
     {
         var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address, master.DownReplicas.Contains(address)));
         Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress, master.Status != "ok"), [.. replicas]));
     }
 
-    /// <summary>A data node says by which name clients know it, every second.</summary>
+    /// <summary>Records the host name that a data node announces to clients, which it reports every second.</summary>
     public void Learn(DataNodeStatus status)
     {
         if (_hostnames.GetValueOrDefault((status.Host, status.Port), "") == status.Hostname)
@@ -105,13 +102,13 @@ internal sealed class SentinelSlots(
             Learn(own);
     }
 
-    /// <summary>What a node has to be told that knows this; null: nothing.</summary>
+    /// <summary>The update for a node whose view has this digest; null if it is up to date.</summary>
     public ShardsTold? NewsFor(long knows) => knows == View.Digest ? null : new ShardsTold(View.Map, View.Shards) { IsWhole = true };
 
     /// <summary>Whether there has never been a slot map.</summary>
     public bool HasNone => agreement.HasNone;
 
-    /// <summary>The cluster gets its first slot map. Where there is one already, nothing happens.</summary>
+    /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
     public void Found(SlotMap first)
     {
         if (!agreement.MayPropose || !agreement.HasNone || agreement.IsProposing)
@@ -130,7 +127,7 @@ internal sealed class SentinelSlots(
         writer.Schedule();
     }
 
-    /// <summary>A node that is down has no name: a sentinel that has started since could not know it, and all are to say the same.</summary>
+    /// <summary>A node that is down gets no host name: a sentinel started later could not know it, and all sentinels must report the same view.</summary>
     private void Learn(Shard shard)
     {
         string[] hostnames = [.. shard.Nodes.Select(node => node.IsDown ? "" : _hostnames.GetValueOrDefault((node.Host, node.Port), ""))];
@@ -172,7 +169,7 @@ internal sealed class SentinelSlots(
         }
     }
 
-    /// <summary>Requests wait while a move is ended, and code that runs for the first time has to be compiled: so the map that ends it is made once before.</summary>
+    /// <summary>Warms up the JIT by computing the map that completes the move, because requests are held during the real completion.</summary>
     private static void Rehearse(SlotMap map)
     {
         if (map.Moves is [var move, ..])

@@ -9,13 +9,13 @@ internal sealed class SentinelStateFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "sentinel.json");
 
-    /// <summary>The file.</summary>
+    /// <summary>The file's path.</summary>
     public string FilePath => _file.FilePath;
 
     /// <summary>Reads the state; null when there is none yet.</summary>
     /// <exception cref="FormatException">The file is damaged; its path is in the message.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public SentinelState? Read()
     {
         if (_file.Read() is not { } bytes)
@@ -30,8 +30,8 @@ internal sealed class SentinelStateFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the state; when it returns, the new one survives a loss of power.</summary>
-    /// <exception cref="IOException">It could not be written; the old one is still there.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
+    /// <summary>Replaces the state. After it returns, the new state survives a power loss.</summary>
+    /// <exception cref="IOException">The write failed; the old state is still there.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public void Write(SentinelState state) => _file.Write(SentinelStateCodec.Encode(state));
 }

@@ -4,24 +4,20 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// The sentinel's memory in front of its file. Changes are collected and written together, on another thread: lease requests
-/// of all shards pass through the sentinel's mailbox, and must not wait for an fsync. A change is reported as durable only
-/// after the write that contains it has returned. Used on the sentinel's turn.
-/// </summary>
+/// <summary>The in-memory copy of the sentinel's state file. Changes are batched and written on another thread, because lease requests of all shards pass through the sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used on the sentinel's turn.</summary>
 internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];
     private RunningWrite? _running;
     private bool _isFailing;
 
-    /// <summary>What the file holds, or will hold after the next write.</summary>
+    /// <summary>The state that the file holds, or will hold after the next write.</summary>
     public SentinelState State { get; private set; } = state;
 
     /// <summary>Whether there are changes that no write has picked up.</summary>
     public bool IsDirty { get; private set; }
 
-    /// <summary>Reads the sentinel's state. If it was started with a sentinel.conf, that file follows the state from now on.</summary>
+    /// <summary>Reads the sentinel's state. If the sentinel was started with a sentinel.conf, that file is kept up to date from now on.</summary>
     /// <exception cref="FormatException">The state file is damaged.</exception>
     public static SentinelStateJournal Open(NodeSettings settings, Machine machine, ILog log)
     {
@@ -55,10 +51,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         });
     }
 
-    /// <summary>
-    /// Waits for the running write, if there is one, and reports its changes as durable. Returns null, or what went wrong; then
-    /// the changes still wait, and no vote leaves this process.
-    /// </summary>
+    /// <summary>Waits for the running write, if any, and reports its changes as durable. Returns null, or an error text; then the changes stay pending, and no vote leaves this process.</summary>
     public string? EndWrite()
     {
         if (_running is not { } write)
@@ -114,13 +107,13 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         }
         catch (Exception problem)
         {
-            // Whatever escapes from a worker ends the process.
+            // Catch everything: an exception that escapes from a worker ends the process.
             write.Outcome.Set(problem.Message);
         }
     }
 
-    /// <param name="State">What is being written.</param>
-    /// <param name="CallbackCount">How many of the waiting callbacks belong to changes in it.</param>
+    /// <param name="State">The state being written.</param>
+    /// <param name="CallbackCount">The number of waiting callbacks whose changes this write contains.</param>
     /// <param name="Outcome">Set by the writing thread.</param>
     private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
 

@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Collects what INFO says about a sentinel.</summary>
+/// <summary>Collects a sentinel's INFO figures.</summary>
 internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirectory directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
 {
     private const int RunIdDigits = 40;
@@ -13,7 +13,7 @@ internal sealed class SentinelStatistics(SentinelProfile profile, SentinelDirect
     private readonly string _runId = machine.Random.NextHex(RunIdDigits);
     private readonly long _startedAtMs = machine.Clock.SentinelMs();
 
-    /// <summary>The present values.</summary>
+    /// <summary>Collects the current values.</summary>
     public SentinelFacts Collect(SentinelClients clients)
     {
         var usage = machine.Process.MeasureUsage();

@@ -11,11 +11,11 @@ internal interface IMonitorHost
     /// <summary>Starts an actor, which creates the monitor in its own turn.</summary>
     IMailbox Start(string masterName, Func<MasterMonitor> create);
 
-    /// <summary>Stops the actor for good.</summary>
+    /// <summary>Stops the actor permanently.</summary>
     void Stop(IMailbox monitor);
 }
 
-/// <summary>The masters that a sentinel watches: their monitors, and what each has last reported.</summary>
+/// <summary>The masters that a sentinel watches, with their monitors and each monitor's last report.</summary>
 internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peers, SentinelStateJournal journal, IMonitorHost host, Machine machine)
 {
     private readonly SortedDictionary<string, WatchedEntry> _entries = new(StringComparer.Ordinal);
@@ -26,7 +26,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The masters, ordered by name.</summary>
     public IReadOnlyList<MasterSummary> Masters => [.. _entries.Values.Select(entry => entry.Summary)];
 
-    /// <summary>The latest decision on where each master is.</summary>
+    /// <summary>The latest announced address of each master.</summary>
     public IEnumerable<AnnounceMaster> Announcements => _entries.Values.Select(entry => entry.Announcement).OfType<AnnounceMaster>();
 
     /// <summary>The monitors, ordered by their masters' names.</summary>
@@ -38,13 +38,13 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The monitor of a master; null if it is not watched.</summary>
     public IMailbox? Find(string masterName) => _entries.GetValueOrDefault(masterName)?.Monitor;
 
-    /// <summary>What a master's monitor has last reported; null if it is not watched.</summary>
+    /// <summary>The last summary from a master's monitor; null if it is not watched.</summary>
     public MasterSummary? SummaryOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Summary;
 
-    /// <summary>The latest decision on where one master is; null: none.</summary>
+    /// <summary>The latest announced address of one master; null if there is none.</summary>
     public AnnounceMaster? AnnouncementOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Announcement;
 
-    /// <summary>Whether the journal says that a master was watched, and is no longer.</summary>
+    /// <summary>Whether the journal records a master as removed.</summary>
     public bool IsRemoved(string masterName) => journal.State.Removed.Contains(masterName);
 
     /// <summary>Begins to watch a master that is declared, or in the journal already.</summary>
@@ -87,20 +87,20 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         journal.Change(journal.State.Without(masterName));
     }
 
-    /// <summary>Tells every monitor.</summary>
+    /// <summary>Sends a message to every monitor.</summary>
     public void TellAll(object message)
     {
         foreach (var entry in _entries.Values)
             entry.Monitor.Post(message);
     }
 
-    /// <summary>Tells the monitors that know a data node. If none does, all are told, because it may be known under another address.</summary>
+    /// <summary>Sends a message to the monitors that know a data node. If none does, it goes to all, because the node may be known under another address.</summary>
     /// <param name="node">The node.</param>
     /// <param name="master">The master that it follows; null: none.</param>
     /// <param name="news">The message.</param>
     public void TellAbout(HostPort node, HostPort? master, SentinelInput news)
     {
-        // The node that it follows may have gone to another shard, whose monitor would take it for a replica of its own.
+        // Route by the node's own shard: its master may have moved to another shard, whose monitor would mistake the node for its replica.
         if (_shardNames.GetValueOrDefault(node) is { Length: > 0 } shardName)
         {
             Find(shardName)?.Post(news);
@@ -118,10 +118,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
             TellAll(news);
     }
 
-    /// <summary>A data node belongs to this shard, so it is neither a replica nor the master in any other.</summary>
+    /// <summary>Records a data node's shard, and notifies the monitors of other shards that it is no longer their replica or master.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="masterName">Its shard; empty: it has none.</param>
-    /// <param name="view">Has the slot map. A shard that neither has nor awaits slots needs no other master: it is about to be forgotten.</param>
+    /// <param name="masterName">The node's shard; empty if it has none.</param>
+    /// <param name="view">Provides the slot map. A shard that neither has nor awaits slots needs no new master, because it is about to be removed.</param>
     public void Settle(HostPort node, string masterName, ClusterView view)
     {
         _shardNames[node] = masterName;
@@ -144,7 +144,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
     }
 
-    /// <summary>A data node that has named its shard is not heard any more.</summary>
+    /// <summary>Forgets the shard of a data node that has stopped reporting.</summary>
     public void Forget(HostPort node) => _shardNames.Remove(node);
 
     /// <summary>A monitor's summary has changed.</summary>
@@ -172,7 +172,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         return true;
     }
 
-    /// <summary>The masters whose summaries list a node. Every node reports every second, so a search through all would cost the square of their number.</summary>
+    /// <summary>The masters whose summaries list a node. This uses an index, because every node reports every second and a scan would be quadratic.</summary>
     private IEnumerable<string> NamesAt(HostPort node) => (_namesByNode ??= _entries
         .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]), (entry, address) => (Address: address, Name: entry.Key))
         .ToLookup(pair => pair.Address, pair => pair.Name))[node];

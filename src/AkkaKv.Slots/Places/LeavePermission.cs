@@ -1,6 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Decides whether a data node that was told to stop may, and what has to happen first: its shard gives its slots away, or spares take the places of its nodes.</summary>
+/// <summary>Decides whether a data node that is shutting down may stop, and what must happen first: its shard's slots move away, or spares replace its nodes.</summary>
 internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
@@ -9,7 +9,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Plac
     /// <inheritdoc cref="ShardPlaces.IsEmptied"/>
     public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < PlaceTimes.SilenceMaxMs;
 
-    /// <summary>Whether nodes of a shard leave and others that are left over take their places at once.</summary>
+    /// <summary>Whether a shard's leaving nodes are being replaced by spares without the usual delay.</summary>
     public bool IsRelieved(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < PlaceTimes.SilenceMaxMs;
 
     /// <summary>See <see cref="ShardPlaces.MayLeave"/>.</summary>
@@ -27,7 +27,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Plac
         if (!view.HasOrAwaitsSlots(shard.Name) || roster.IsSurplus(node, shard, now))
             return LeaveVerdict.GoForGood;
 
-        // If the others of its shard leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard it.
+        // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard from it.
         if (waitedMs < times.TurnMs + PlaceTimes.GatherMs || now - since < PlaceTimes.GatherMs)
             return LeaveVerdict.Stay;
         if (!roster.KnowsMembers(shard.Name, now))
@@ -54,10 +54,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Plac
         return LeaveVerdict.Stay;
     }
 
-    /// <summary>
-    /// No shard keeps a majority, but the nodes that stay make one together. The first shard by name then takes the slots while its leaving nodes wait, and the other shards'
-    /// nodes become the spares that relieve those.
-    /// </summary>
+    /// <summary>Handles the case that no shard keeps a majority, but the remaining nodes together form one. The first shard by name then takes the slots while its leaving nodes wait, and the other shards' nodes become the spares that replace them.</summary>
     private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
     {
         var working = view.Shards.Where(one => roster.Staying(one, now).Any() && roster.IsMajority(one, one.Nodes.Where(node => !node.IsDown))).ToList();
@@ -66,17 +63,14 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Plac
             && working.Exists(other => string.CompareOrdinal(other.Name, shard.Name) < 0 && view.HasOrAwaitsSlots(other.Name) && !IsEmptied(other.Name, now));
     }
 
-    /// <summary>The whole cluster seems to stop. An operator who only meant to remove this node must learn that it is still needed.</summary>
+    /// <summary>The whole cluster seems to be stopping. Log it, so that an operator who only meant to remove this node learns that it is still needed.</summary>
     private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
     {
         effects.Say($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
         return LeaveVerdict.Go;
     }
 
-    /// <summary>
-    /// Whether another shard may yet take a shard's slots: one of its nodes or a spare that is kept for it keeps running, or its nodes are down without having been told to stop.
-    /// If no data node at all keeps running, the whole cluster is stopping.
-    /// </summary>
+    /// <summary>Whether another shard may still take over this shard's slots: one of its nodes or a spare reserved for it keeps running, or its nodes are down without having been stopped. If no data node at all keeps running, the whole cluster is stopping.</summary>
     private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
         var running = roster.Nodes.Where(node => node.Value.IsThere(now) && !roster.WasToldToStop(node.Key)).Select(node => node.Value.ShardName).ToList();
@@ -84,7 +78,7 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Plac
             || (running.Count > 0 && view.Shards.Any(other => other.Name != shard.Name && roster.IsMajority(other, other.Nodes.Where(node => !roster.WasToldToStop(node)))));
     }
 
-    /// <summary>Whether somebody is left over, or has just got a place, or is in the shard and does not count yet, because it does not have everything.</summary>
+    /// <summary>Whether a replacement exists: a spare, a node that was just assigned, or a node of the shard that is still catching up and not yet a quorum member.</summary>
     private bool HasRelief(Shard shard, ClusterView view, long now) =>
         roster.Nodes.Any(node => node.Value.ShardName.Length == 0 && !roster.IsLeaving(node.Key, now) && (node.Value.IsThere(now) || node.Value.IsRestarting(now))
             && (roster.ShardThatCountsOn(node.Key, view, effects) ?? shard).Name == shard.Name)

@@ -3,12 +3,12 @@ namespace AkkaKv.Slots;
 /// <summary>Whether a data node may stop.</summary>
 public enum LeaveVerdict
 {
-    /// <summary>Not yet: the sentinel has not decided, or other shards take over what only its shard has.</summary>
+    /// <summary>Not yet: the sentinel has not decided, or other shards are still taking over this shard's data.</summary>
     Stay,
 
-    /// <summary>Its shard goes on without it, or nobody could take anything over. It keeps its place.</summary>
+    /// <summary>The node may stop and keeps its shard assignment: the shard works without it, or no other shard could take over.</summary>
     Go,
 
-    /// <summary>Its shard has no slots any more. It loses its place.</summary>
+    /// <summary>The node may stop and loses its shard assignment, because its shard has no slots or does not need it.</summary>
     GoForGood,
 }

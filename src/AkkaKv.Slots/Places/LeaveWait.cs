@@ -1,33 +1,31 @@
 namespace AkkaKv.Slots;
 
-/// <summary>How long a data node that was told to stop waits for the sentinels' permission.</summary>
-/// <remarks>
-/// Silent sentinels may be restarting, or the whole cluster may be stopping. The other shards tell the two apart: while one of their nodes keeps running, the slots can still move there.
-/// </remarks>
-/// <param name="askedAt">When the node was told to stop. Times are monotonic milliseconds.</param>
+/// <summary>Decides how long a stopping data node waits for the sentinels' permission.</summary>
+/// <remarks>If the sentinels are silent, they may be restarting, or the whole cluster may be stopping. The other shards show which: while one of their nodes keeps running, the slots can still move there.</remarks>
+/// <param name="askedAt">When the stop was requested. Times are monotonic milliseconds.</param>
 /// <param name="timeoutMs"><c>leave-timeout</c>.</param>
 /// <param name="now">The time.</param>
 public sealed class LeaveWait(long askedAt, long timeoutMs, long now)
 {
-    /// <summary>After this much silence of the sentinels the other data nodes are asked, too.</summary>
+    /// <summary>If the sentinels are silent for this long, the other data nodes are asked too.</summary>
     private const long AskOthersAfterMs = 1_000;
 
-    /// <summary>A process that has not answered for this long is not there.</summary>
+    /// <summary>A process that has not answered for this long counts as gone.</summary>
     private const long SilenceMaxMs = 4_000;
 
     private long _sentinelHeardAt = now;
     private long _anyHeardAt = now;
 
-    /// <summary>The time since the node was told to stop.</summary>
+    /// <summary>The time since the stop was requested.</summary>
     public long WaitedMs(long now) => now - askedAt;
 
     /// <summary>A sentinel has answered.</summary>
     public void HearSentinel(long now) => _sentinelHeardAt = _anyHeardAt = now;
 
-    /// <summary>A data node outside of this shard has said that it keeps running.</summary>
+    /// <summary>A data node of another shard has answered that it keeps running.</summary>
     public void HearOtherShard(long now) => _anyHeardAt = now;
 
-    /// <summary>What the node does next.</summary>
+    /// <summary>Decides the node's next step.</summary>
     public LeaveStep Next(long now) =>
         WaitedMs(now) >= timeoutMs ? LeaveStep.StopAfterTimeout
         : now - _anyHeardAt >= SilenceMaxMs ? LeaveStep.StopAlone
@@ -36,21 +34,21 @@ public sealed class LeaveWait(long askedAt, long timeoutMs, long now)
         : LeaveStep.AskSentinels;
 }
 
-/// <summary>What a data node does while it waits for permission to stop.</summary>
+/// <summary>The next step of a data node that waits for permission to stop.</summary>
 public enum LeaveStep
 {
-    /// <summary>It asks the sentinels.</summary>
+    /// <summary>Ask the sentinels.</summary>
     AskSentinels,
 
-    /// <summary>It asks the sentinels and other data nodes.</summary>
+    /// <summary>Ask the sentinels and other data nodes.</summary>
     AskAll,
 
-    /// <summary>It asks both, and warns that no sentinel answers.</summary>
+    /// <summary>Ask the sentinels and other data nodes, and warn that no sentinel answers.</summary>
     WarnAndAskAll,
 
-    /// <summary>It stops: neither a sentinel nor another shard is left.</summary>
+    /// <summary>Stop, because no sentinel and no other shard is left.</summary>
     StopAlone,
 
-    /// <summary>It stops: <c>leave-timeout</c> is over.</summary>
+    /// <summary>Stop, because <c>leave-timeout</c> has expired.</summary>
     StopAfterTimeout,
 }

@@ -1,9 +1,9 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Ends the shards that have no slots and will get none, and takes their place from nodes that no shard needs, so that they can get another.</summary>
+/// <summary>Ends shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
 internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
-    /// <summary>A shard that has had no slots for so long is over, and its nodes are free.</summary>
+    /// <summary>A shard without slots for this long is ended, and its nodes are released.</summary>
     private const long EmptyMaxMs = 15_000;
 
     private readonly Dictionary<ShardNode, long> _surplusSince = [];
@@ -12,10 +12,10 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTim
     /// <summary>Whether a shard will end unless it gets slots.</summary>
     public bool IsEnding(string shardName) => _emptySince.ContainsKey(shardName);
 
-    /// <summary>A node is not there any more.</summary>
+    /// <summary>Forgets a node that has disappeared.</summary>
     public void Forget(ShardNode node) => _surplusSince.Remove(node);
 
-    /// <summary>Does what is due.</summary>
+    /// <summary>Ends the empty shards and releases the surplus nodes that are due.</summary>
     public void Look(ClusterView view, long now)
     {
         foreach (var shard in view.Shards)
@@ -25,7 +25,7 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTim
 
     private void EndIfEmpty(Shard shard, ClusterView view, long now)
     {
-        // One that is new has never been in the map.
+        // A new shard has never been in the slot map.
         var isNew = view.Map?.Shards.Contains(shard.Name) != true;
         var left = roster.PresentIn(shard.Name, now);
         if (view.HasOrAwaitsSlots(shard.Name) || (isNew && left.Count > 0 && MayBegin(shard, view, now)))
@@ -37,7 +37,7 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTim
         _emptySince.TryAdd(shard.Name, now);
         var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.TurnMs;
 
-        // Whoever goes on watching a master that is in another shard would meddle there.
+        // Stop watching a master that has moved to another shard, or this shard's monitor would interfere there.
         if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
         {
             effects.Say($"{shard.Name} has no slots and no nodes any more, and is forgotten");
@@ -52,7 +52,7 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTim
         }
     }
 
-    /// <summary>The first shards of a cluster may take long to load their files. A later one has no data, so its nodes begin anew if they cannot serve.</summary>
+    /// <summary>A cluster's first shards may take long to load their files. A later shard has no data, so its nodes are released if they cannot serve.</summary>
     private bool MayBegin(Shard shard, ClusterView view, long now) =>
         view.Map is null ? roster.GoesOn(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
 
@@ -65,18 +65,18 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, PlaceTim
                 _surplusSince.Remove(node);
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.TurnMs;
 
-            // A node that has been silent may have got another place meanwhile, and is not to lose that.
+            // A node that has been silent may have been reassigned meanwhile, and must not lose that assignment.
             if (heard.IsFresh(now) && (isLate || ShardPlaces.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
                 effects.Place(node, "", []);
         }
     }
 
-    /// <summary>A node has its place in a shard that never began, because the one that was to be its master did not come: it had got another place, or was lost.</summary>
+    /// <summary>Whether a node is assigned to a shard that never started, because the intended master was reassigned or lost.</summary>
     private bool IsStranded(HeardNode node, ClusterView view, long now) =>
         node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.TurnMs && !effects.IsWatched(node.ShardName)
         && (!view.HasOrAwaitsSlots(node.ShardName) || WasToBeginAnew(node.ShardName, now));
 
-    /// <summary>A user has removed the shard, and all nodes that replace it started empty and have not heard from a master.</summary>
+    /// <summary>Whether an operator has removed the shard, and all its replacement nodes started empty and have had no contact with a master.</summary>
     private bool WasToBeginAnew(string shardName, long now) =>
         effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
 }

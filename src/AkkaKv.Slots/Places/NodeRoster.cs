@@ -1,10 +1,10 @@
 namespace AkkaKv.Slots;
 
-/// <summary>What a sentinel has heard from the data nodes: their shards, their quorums, and who is told to stop.</summary>
-/// <param name="nodesPerShard">So many nodes make a shard.</param>
+/// <summary>A sentinel's record of the data nodes: their shards, their quorums, and which of them are stopping.</summary>
+/// <param name="nodesPerShard">The number of nodes per shard.</param>
 internal sealed class NodeRoster(int nodesPerShard)
 {
-    /// <summary>A node that has been heard for so long has also named the members of its quorum, if it has one.</summary>
+    /// <summary>A node that has been announcing itself for this long has also reported its quorum's members, if it has a quorum.</summary>
     private const long IntroducedMs = 2_000;
 
     private readonly Dictionary<ShardNode, HeardNode> _nodes = [];
@@ -13,13 +13,13 @@ internal sealed class NodeRoster(int nodesPerShard)
     private readonly HashSet<ShardNode> _mayLackWrites = [];
     private readonly Dictionary<ShardNode, NodeCondition> _conditions = [];
 
-    /// <summary>So many nodes make a shard.</summary>
+    /// <summary>The number of nodes per shard.</summary>
     public int NodesPerShard => nodesPerShard;
 
-    /// <summary>The nodes that have been heard lately.</summary>
+    /// <summary>The nodes that have announced themselves recently.</summary>
     public IReadOnlyDictionary<ShardNode, HeardNode> Nodes => _nodes;
 
-    /// <summary>Who counts in each shard's quorum. A shard is missing if it has no quorum, or no node has named the members.</summary>
+    /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Counting => _counting;
 
     /// <inheritdoc cref="ShardPlaces.Hear(ShardNode, string, long)"/>
@@ -60,16 +60,16 @@ internal sealed class NodeRoster(int nodesPerShard)
             _conditions[node] = condition;
     }
 
-    /// <summary>What a node has reported last; null: nothing yet.</summary>
+    /// <summary>A node's last reported zone and replication state; null if there is no report yet.</summary>
     public NodeCondition? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
 
     /// <summary>A node with its zone.</summary>
     public ZonedNode Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
 
-    /// <summary>A shard's master says who counts.</summary>
+    /// <summary>Records the quorum members that a shard's master reports.</summary>
     public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
 
-    /// <summary>A node asks whether it may stop. Returns since when it does.</summary>
+    /// <summary>Records a node's request to stop. Returns when it began asking.</summary>
     public long HearLeaving(ShardNode node, long now)
     {
         var since = IsLeaving(node, now) ? _leaving[node].Since : now;
@@ -77,7 +77,7 @@ internal sealed class NodeRoster(int nodesPerShard)
         return since;
     }
 
-    /// <summary>A node has been told its place.</summary>
+    /// <summary>Records that a node was sent its shard assignment.</summary>
     public void NotePlaced(ShardNode node, long now) => _nodes[node] = _nodes[node] with { PlacedAt = now };
 
     /// <summary>Forgets the nodes that have fallen silent, and returns them.</summary>
@@ -94,13 +94,13 @@ internal sealed class NodeRoster(int nodesPerShard)
         return silent;
     }
 
-    /// <summary>A shard is gone.</summary>
+    /// <summary>Forgets the members of a shard that has ended.</summary>
     public void ForgetShard(string shardName) => _counting.Remove(shardName);
 
-    /// <summary>The nodes that say that they belong to a shard; with the empty name, the spares.</summary>
+    /// <summary>The nodes that announce this shard; for the empty name, the spares.</summary>
     public List<ShardNode> PresentIn(string shardName, long now) => [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsThere(now)).Select(node => node.Key)];
 
-    /// <summary>Until a node has named its members, a shard looks like one without a quorum.</summary>
+    /// <summary>Whether a shard's quorum members are known. Until a node reports them, the shard looks like one without a quorum.</summary>
     public bool KnowsMembers(string shardName, long now) =>
         _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs && node.IsThere(now));
 
@@ -110,38 +110,38 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>
     public bool WasToldToStop(ShardNode node) => _leaving.ContainsKey(node with { IsDown = false });
 
-    /// <summary>The nodes of a shard that are neither away nor about to be.</summary>
+    /// <summary>The nodes of a shard that are neither down nor stopping.</summary>
     public IEnumerable<ShardNode> Staying(Shard shard, long now) => shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now));
 
-    /// <summary>Whether a shard works without the nodes that are away or about to be.</summary>
+    /// <summary>Whether a shard keeps working without its nodes that are down or stopping.</summary>
     public bool GoesOn(Shard shard, long now) => IsMajority(shard, Staying(shard, now));
 
     /// <inheritdoc cref="ShardPlaces.CanServe"/>
     public bool CanServe(Shard shard, long now) =>
         !shard.Master.IsDown && !IsMasterElsewhere(shard, now) && IsMajority(shard, Staying(shard, now).Where(node => !_mayLackWrites.Contains(node)));
 
-    /// <summary>The shard's master belongs to another one by now, or to none.</summary>
+    /// <summary>Whether the shard's master now belongs to another shard, or to none.</summary>
     public bool IsMasterElsewhere(Shard shard, long now) =>
         _nodes.TryGetValue(shard.Master with { IsDown = false }, out var master) && master.ShardName != shard.Name && master.IsThere(now);
 
-    /// <summary>A member that has lost its disk answers at its address, but reports no standing until shortly after it has got its place back.</summary>
+    /// <summary>Whether a node may lack confirmed writes. A member that lost its disk answers at its address, but reports no member state until shortly after it is reassigned to its shard.</summary>
     public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
         _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.PlaceChangedAt < IntroducedMs));
 
-    /// <summary>Whether a member of a quorum has spoken just now, and since a given time. One that has restarted answers at its address for seconds before it can say what it has lost.</summary>
+    /// <summary>Whether a quorum member's last announcement is fresh and not older than <paramref name="since"/>. A restarted node answers at its address for seconds before it can report that it lost data.</summary>
     public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
         !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
 
-    /// <summary>Without a quorum, one node is enough.</summary>
+    /// <summary>Whether the nodes include a majority of the shard's quorum. Without a quorum, one node is enough.</summary>
     public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
         _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
 
-    /// <summary>Whether a node is one too many in its shard, because another one had got its place when it came back: enough others count there, and all of them are at work.</summary>
+    /// <summary>Whether a node is surplus in its shard, because it was replaced while it was down: the quorum is complete without it, and all members are running.</summary>
     public bool IsSurplus(ShardNode node, Shard shard, long now) =>
         shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard && !counting.Contains(node.ToString())
         && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
 
-    /// <summary>The watched shard with slots whose member a spare is, because it has lost its disk.</summary>
+    /// <summary>The watched shard with slots that lists this spare as a quorum member, which happens when a member has lost its disk.</summary>
     public Shard? ShardThatCountsOn(ShardNode spare, ClusterView view, IPlaceEffects effects) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 }

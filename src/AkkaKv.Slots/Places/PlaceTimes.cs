@@ -1,17 +1,17 @@
 namespace AkkaKv.Slots;
 
-/// <summary>The times that the parts of <see cref="ShardPlaces"/> have in common.</summary>
-/// <param name="replaceAfterMs">So long a node is away before another one gets its place.</param>
-/// <param name="turn">This sentinel's place among the voters, from 0.</param>
+/// <summary>The timeouts that the parts of <see cref="ShardPlaces"/> share.</summary>
+/// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
+/// <param name="turn">This sentinel's index among the voters, from 0.</param>
 internal sealed class PlaceTimes(long replaceAfterMs, int turn)
 {
-    /// <summary>Nodes speak every second. One that was silent for so long is not there.</summary>
+    /// <summary>A node that is silent for this long counts as gone. Nodes announce themselves every second.</summary>
     public const long SilenceMaxMs = 5_000;
 
-    /// <summary>Nodes that are started or stopped together are to be seen together.</summary>
+    /// <summary>The wait before acting, so that nodes that start or stop together are handled together.</summary>
     public const long GatherMs = 1_000;
 
-    /// <summary>A node that has got its place starts anew, and is heard of again within this time.</summary>
+    /// <summary>The time within which a newly assigned node restarts and announces itself again.</summary>
     public const long RestartMs = 15_000;
 
     private const long WarmUpMs = 3_000;
@@ -19,15 +19,15 @@ internal sealed class PlaceTimes(long replaceAfterMs, int turn)
 
     private long? _startedAt;
 
-    /// <summary>So long a node is away before another one gets its place.</summary>
+    /// <summary>How long a node must be down before it is replaced.</summary>
     public long ReplaceAfterMs => replaceAfterMs;
 
-    /// <summary>So much later than the first sentinel this one acts.</summary>
+    /// <summary>How much later than the first voter this sentinel acts.</summary>
     public long TurnMs => TurnStepMs * turn;
 
-    /// <summary>The sentinel is at work. Only the first call counts.</summary>
+    /// <summary>Records when the sentinel started working. Only the first call counts.</summary>
     public void Start(long now) => _startedAt ??= now;
 
-    /// <summary>A sentinel that has just started lets no node stop and forgets no shard: it has yet to hear of the shards and their quorums.</summary>
+    /// <summary>Whether the sentinel has run long enough to know the shards and their quorums. Before that it lets no node stop and forgets no shard.</summary>
     public bool IsWarm(long now) => now - _startedAt >= WarmUpMs;
 }

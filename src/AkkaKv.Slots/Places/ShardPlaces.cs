@@ -1,12 +1,7 @@
 namespace AkkaKv.Slots;
 
-/// <summary>
-/// Places for data nodes in a cluster whose shards nobody declares: newcomers become what is missing, a node that is away for long is replaced, and a shard whose nodes stop gives its slots away before.
-/// </summary>
-/// <remarks>
-/// Nothing is safe only because a sentinel does it: who writes is decided by leases, and who has which slots by the slot map. So the sentinels need not agree on places. They take turns: each acts some seconds later than
-/// the one before it in the list of voters, and finds nothing left to do when that one has done it.
-/// </remarks>
+/// <summary>Assigns data nodes to shards in a cluster without declared shards. New nodes fill vacancies or form new shards, a node that stays down is replaced, and a shard whose nodes are stopping first moves its slots away.</summary>
+/// <remarks>Safety does not depend on this class: leases decide which node writes, and the slot map decides which shard owns a slot. So the sentinels need not agree on assignments. Each acts a few seconds after the previous one in the list of voters, and finds nothing to do if that one has acted.</remarks>
 public sealed class ShardPlaces
 {
     private const long LookEveryMs = 500;
@@ -23,11 +18,11 @@ public sealed class ShardPlaces
     private long _lookAt;
     private long? _readySince;
 
-    /// <summary>Begins without knowledge of any node.</summary>
-    /// <param name="effects">What it does.</param>
-    /// <param name="nodesPerShard">So many nodes make a shard.</param>
-    /// <param name="replaceAfterMs">So long a node is away before another one gets its place.</param>
-    /// <param name="turn">This sentinel's place among the voters, from 0.</param>
+    /// <summary>Starts with no known nodes.</summary>
+    /// <param name="effects">Carries out the decisions.</param>
+    /// <param name="nodesPerShard">The number of nodes per shard.</param>
+    /// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
+    /// <param name="turn">This sentinel's index among the voters, from 0.</param>
     public ShardPlaces(IPlaceEffects effects, int nodesPerShard, long replaceAfterMs, int turn)
     {
         _effects = effects;
@@ -46,19 +41,19 @@ public sealed class ShardPlaces
         set => _repair.IsOn = value;
     }
 
-    /// <summary>Whether a shard is over: it has been in the slot map, has no slots any more, and its master was forgotten. A node that comes back from there loses its place.</summary>
+    /// <summary>Whether a shard has ended: it was in the slot map, has no slots left, and its master is no longer watched. A node of that shard that comes back is released.</summary>
     public static bool IsOver(string shardName, ClusterView view) =>
         view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
 
-    /// <summary>Whether a shard is giving its slots away, because its nodes are told to stop.</summary>
+    /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
     public bool IsEmptied(string shardName, long now) => _leaving.IsEmptied(shardName, now);
 
     /// <summary>Whether a shard has its master, and a majority of nodes that stay and have lost no write.</summary>
     public bool CanServe(Shard shard, long now) => _roster.CanServe(shard, now);
 
-    /// <summary>A data node says who it is, every second.</summary>
+    /// <summary>Records a data node's announcement, which arrives every second.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="shardName">The shard that it belongs to; empty: it has no place.</param>
+    /// <param name="shardName">The node's shard; empty if it has none.</param>
     /// <param name="now">The time.</param>
     public void Hear(ShardNode node, string shardName, long now)
     {
@@ -67,13 +62,13 @@ public sealed class ShardPlaces
             _spares.Reserve(shardName);
     }
 
-    /// <summary>A data node reports its standing in its shard's quorum.</summary>
+    /// <summary>Records a data node's quorum member state.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="isWhole">Whether it has every write that it ever confirmed.</param>
-    /// <param name="members">Who counted when it last heard from a master; empty: it never did. This stands in until the shard's master reports.</param>
+    /// <param name="isWhole">Whether the node has every write that it ever confirmed.</param>
+    /// <param name="members">The members as of the node's last contact with a master; empty if it never had one. Used until the shard's master reports.</param>
     public void HearStanding(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearStanding(node, isWhole, members);
 
-    /// <summary>A node that has not heard from a master since it lost its data names the members of its configuration. They may be out of date, so they only keep spares from other shards.</summary>
+    /// <summary>Records the configured members of a node that has had no contact with a master since it lost its data. They may be stale, so they are used only to keep those spares out of other shards.</summary>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
 
     /// <summary>A data node reports its zone and the state of its replication.</summary>
@@ -82,7 +77,7 @@ public sealed class ShardPlaces
     /// <summary>The nodes that have no shard.</summary>
     public IReadOnlyList<ZonedNode> GetSpares(long now) => [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
 
-    /// <summary>A master says who counts in its quorum, and is told who is to.</summary>
+    /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
     public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
     {
         if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
@@ -90,7 +85,7 @@ public sealed class ShardPlaces
         var hasShrunk = members.Count < _roster.Counting.GetValueOrDefault(shard.Name, []).Count;
         _roster.HearMembers(shard.Name, members);
 
-        // A replica that was just lent to another shard must not be counted again.
+        // A replica that was just lent to another shard must not be added back to the quorum.
         if (hasShrunk)
             _repair.Look(view, now);
         if (members.Count < _roster.NodesPerShard && shard.Replicas.Any(replica => (_repair.DestinationOf(replica) ?? shard.Name) != shard.Name))
@@ -113,22 +108,22 @@ public sealed class ShardPlaces
             _effects.Count(master, shard.Name, next);
     }
 
-    /// <summary>A node was told to stop, and asks whether it may. Before its turn a sentinel says "stay", which also tells the node that a sentinel is there.</summary>
+    /// <summary>Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="shardName">Its shard.</param>
-    /// <param name="waitedMs">Since when it asks.</param>
-    /// <param name="view">What is known of the cluster.</param>
+    /// <param name="shardName">The node's shard.</param>
+    /// <param name="waitedMs">How long the node has been asking.</param>
+    /// <param name="view">The sentinel's view of the cluster.</param>
     /// <param name="now">The time.</param>
-    /// <returns>Null if this sentinel does not know enough. It gives no answer then, and the node acts as if it were not there.</returns>
+    /// <returns>Null if this sentinel does not know enough. It then sends no answer, and the node treats it as absent.</returns>
     public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
         _times.Start(now);
         return _leaving.Decide(node, shardName, waitedMs, view, _isNew, now);
     }
 
-    /// <summary>Does what is due.</summary>
-    /// <param name="view">What is known of the cluster.</param>
-    /// <param name="isNew">There has never been a slot map.</param>
+    /// <summary>Performs the assignments, releases and zone repairs that are due.</summary>
+    /// <param name="view">The sentinel's view of the cluster.</param>
+    /// <param name="isNew">Whether there has never been a slot map.</param>
     /// <param name="now">The time.</param>
     public void Look(ClusterView view, bool isNew, long now)
     {
@@ -152,7 +147,7 @@ public sealed class ShardPlaces
         _spares.Look(view, now);
     }
 
-    /// <summary>Who waits for a place, and where one is free, in words for an operator.</summary>
+    /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {
         foreach (var shard in view.Shards)
@@ -173,7 +168,7 @@ public sealed class ShardPlaces
             yield return $"nodes that are left over may be members of {unknown}, and get no other place until one of its nodes is back or it is removed";
     }
 
-    /// <summary>The first slot map names the shards that there are when their masters are known.</summary>
+    /// <summary>Proposes the first slot map, with the current shards, once their masters are known.</summary>
     private void BeginCluster(ClusterView view, bool isNew, long now)
     {
         var isReady = isNew && view.Shards.Count > 0
@@ -183,6 +178,6 @@ public sealed class ShardPlaces
             _effects.Found([.. view.Shards.Select(shard => shard.Name)]);
     }
 
-    /// <summary>Who counts in it is not known, or nobody does. Of those that were to found it, some may have got another place.</summary>
+    /// <summary>Used when the shard's quorum members are unknown, or it has no quorum. Some of its initial nodes may have been assigned elsewhere.</summary>
     private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
 }

@@ -1,21 +1,21 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Gives spare nodes their places: back in the shard whose members they are, in a shard that lacks a node, or in a new one.</summary>
+/// <summary>Assigns spare nodes to shards: back to the shard whose quorum lists them, to a shard that lacks a node, or to a new shard.</summary>
 internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving, NodeRelease release, ZoneRepair repair, PlaceTimes times, IPlaceEffects effects)
 {
-    /// <summary>How long spares of one zone wait for those of others, before they make a shard together.</summary>
+    /// <summary>How long spares of one zone wait for spares of other zones before they form a shard together.</summary>
     private const long OtherZonesMs = 5_000;
 
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
 
-    /// <summary>A shard has this name, so no new one gets it.</summary>
+    /// <summary>Marks a shard name as used, so that no new shard gets it.</summary>
     public void Reserve(string shardName) => _names.Add(shardName);
 
     /// <summary>How long a shard has lacked a node; null: it lacks none.</summary>
     public long? IncompleteForMs(string shardName, long now) => _incompleteSince.TryGetValue(shardName, out var since) ? now - since : null;
 
-    /// <summary>Gives the next spares their place, if there is one for them.</summary>
+    /// <summary>Assigns the next spares, if there is a shard for them.</summary>
     public void Look(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
@@ -32,14 +32,11 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         }
     }
 
-    /// <summary>
-    /// A shard with slots whose members this sentinel cannot name, because it has restarted or lost its state. Any spare may be one of them, and the shard cannot
-    /// replace a majority that has gone elsewhere. So the spares are left to a sentinel that knows more, or wait until a user gives the shard up.
-    /// </summary>
+    /// <summary>Finds a shard with slots whose members this sentinel does not know, after a restart or a loss of state. Any spare may be one of them, and the shard cannot replace a majority that was assigned elsewhere. So the spares are left to a better informed sentinel, or wait until an operator removes the shard.</summary>
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
-    /// <summary>The shards that are due for another node, with the replicas that they keep.</summary>
+    /// <summary>The shards that are due for another node, each with its remaining replicas.</summary>
     private List<Shard> FindIncomplete(ClusterView view, long now)
     {
         var incomplete = new List<Shard>();
@@ -58,10 +55,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         return incomplete;
     }
 
-    /// <summary>
-    /// A member of a quorum that comes back with an empty disk returns to its shard, and at once if the shard lacks a majority: only a master that serves can change who counts, so no other node could help.
-    /// The master returns at once, too: it answers at its old address, so its shard does not seem to lack a node.
-    /// </summary>
+    /// <summary>Returns a quorum member that comes back with an empty disk to its shard. This happens at once if the shard lacks a majority: only a serving master can change the members, so no other node could help. The master also returns at once: it answers at its old address, so its shard does not appear to lack a node.</summary>
     private Placement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         foreach (var spare in spares)
@@ -69,7 +63,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
             if (ShardThatCountsOn(spare, view) is not { } shard)
                 continue;
 
-            // If no node has the shard's files, empty ones begin anew in its place only on a user's order.
+            // If no node has the shard's files, empty nodes recreate it only on an operator's order.
             var present = roster.PresentIn(shard.Name, now);
             if (present.Count == 0 || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
                 continue;
@@ -95,7 +89,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
 
-    /// <summary>Nodes that are started together do not arrive together, and a short wait costs less than a repair.</summary>
+    /// <summary>Nodes that are started together do not arrive at the same moment, and a short wait costs less than a zone repair.</summary>
     private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
         CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1 && founders.Any(node => now - roster.Nodes[node].Since < OtherZonesMs + times.TurnMs);
 
@@ -103,15 +97,15 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
 
     private Shard? ShardThatCountsOn(ShardNode spare, ClusterView view) => roster.ShardThatCountsOn(spare, view, effects);
 
-    /// <summary>Whether a spare may be a member of a quorum that this sentinel has not heard of since its start.</summary>
+    /// <summary>Whether a spare may be a member of a quorum whose members this sentinel has not learned since it started.</summary>
     private bool MayCount(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
         node.ConfiguredMembers.Contains(spare.ToString()) && !roster.Counting.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName) && effects.IsWatched(node.ShardName));
 
-    /// <summary>A master that has lost its disk goes to no other shard before it is replaced: its shard's clients and replicas are still sent to its address.</summary>
+    /// <summary>A master that has lost its disk joins no other shard until it is replaced, because its shard's clients and replicas are still sent to its address.</summary>
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
         view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
-    /// <summary>Whom a newcomer is to know: the master, and no more of the others than make a shard, first those that count.</summary>
+    /// <summary>The node list sent to a new node: the master, other nodes up to the shard size with quorum members first, and the new node itself.</summary>
     private List<ShardNode> Around(Placement placement)
     {
         var counting = roster.Counting.GetValueOrDefault(placement.ShardName, []);
@@ -119,7 +113,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>A shard with slots that a user has removed. One whose nodes are heard does not count: it will be watched again.</summary>
+    /// <summary>Finds a shard with slots that an operator has removed. A shard whose nodes still announce it is skipped, because it will be watched again.</summary>
     private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 

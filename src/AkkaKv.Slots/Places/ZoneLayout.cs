@@ -1,8 +1,8 @@
 namespace AkkaKv.Slots;
 
 /// <summary>A data node and its zone, as <see cref="Zones.Of"/> gives it.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Zone">Its zone.</param>
+/// <param name="Node">The data node.</param>
+/// <param name="Zone">The node's zone.</param>
 public sealed record ZonedNode(ShardNode Node, string Zone)
 {
     /// <inheritdoc/>
@@ -10,12 +10,12 @@ public sealed record ZonedNode(ShardNode Node, string Zone)
 }
 
 /// <summary>A shard as <see cref="ZonePlanner"/> sees it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Members">Its master, then the replicas that count.</param>
-/// <param name="HasQuorum">Whether it needs a majority of them.</param>
+/// <param name="Name">The shard's name.</param>
+/// <param name="Members">The master, followed by the replicas that are members.</param>
+/// <param name="HasQuorum">Whether the shard needs a majority of its members.</param>
 public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, bool HasQuorum)
 {
-    /// <summary>The members that a repair may move. A master stays, so clients notice nothing.</summary>
+    /// <summary>The members that a repair may move. The master is never moved, so clients notice nothing.</summary>
     public IEnumerable<ZonedNode> Replicas => Members.Skip(1);
 
     /// <summary>The same shard after one node has joined and another has left; either may be null.</summary>
@@ -28,17 +28,17 @@ public sealed record ZonedShard(string Name, IReadOnlyList<ZonedNode> Members, b
     public override int GetHashCode() => HashCode.Combine(Name, Members.Count);
 }
 
-/// <summary>A node that no shard counts on.</summary>
+/// <summary>A node that is not a member of any shard.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="ShardName">The shard whose replica it is nevertheless; empty for a spare.</param>
+/// <param name="ShardName">The shard that the node replicates without being a member; empty for a spare.</param>
 public sealed record FreeNode(ZonedNode Node, string ShardName);
 
-/// <summary>Where all data nodes are, in an order that the sentinels have in common.</summary>
+/// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
 /// <param name="Shards">The shards.</param>
-/// <param name="Free">The other nodes.</param>
+/// <param name="Free">The nodes that are not members of any shard.</param>
 public sealed record ZoneLayout(IReadOnlyList<ZonedShard> Shards, IReadOnlyList<FreeNode> Free)
 {
-    /// <summary>The layout when a step is done.</summary>
+    /// <summary>The layout after a step.</summary>
     public ZoneLayout After(ZoneStep step) => new(
         [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
         [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (FreeNode[])[new(outgoing, "")] : []]);

@@ -1,11 +1,8 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Finds the next step towards shards that survive the loss of any one zone.</summary>
-/// <remarks>
-/// A shard's excess is the number of its members beyond what it can lose with one zone. Each step begins a shortest sequence, of at most three steps in two shards, that lowers the
-/// cluster's excess and never raises it. So the repair ends, and it needs no memory: the rest of a sequence follows from the layout that its first step leaves.
-/// </remarks>
-/// <param name="nodesPerShard">So many nodes make a shard.</param>
+/// <remarks>A shard's excess is the number of its members in one zone beyond those that it can afford to lose. Each step starts a shortest sequence, of at most three steps in two shards, that lowers the cluster's excess and never raises it. So the repair terminates, and it needs no state: the rest of a sequence follows from the layout after its first step.</remarks>
+/// <param name="nodesPerShard">The number of nodes per shard.</param>
 public sealed class ZonePlanner(int nodesPerShard)
 {
     /// <summary>A shard that lends a replica must keep two copies of every write.</summary>
@@ -25,18 +22,18 @@ public sealed class ZonePlanner(int nodesPerShard)
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
-    /// <summary>A shard that may have lent a replica. Without a quorum only one that is all in one zone lends; any other is short for another reason.</summary>
+    /// <summary>Finds a shard that is one member short and may have lent a replica. Without a quorum, only a shard that is entirely in one zone lends; any other is short for a different reason.</summary>
     public ZonedShard? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
-    /// <summary>The shortest sequence that begins with a free node. Each further step uses the node that the last one has freed.</summary>
+    /// <summary>Finds the shortest sequence of steps that starts with a free node. Each later step uses the node that the previous one freed.</summary>
     private (ZoneStep First, int Steps)? Replace(ZoneLayout layout)
     {
         var shards = Complete(layout);
         var crowded = shards.FindAll(shard => Excess(shard) > 0);
         for (var steps = 1; steps <= StepsMax && crowded.Count > 0; steps++)
         {
-            // A node that has a shard's data already needs no copy to join it.
+            // Prefer a node that already replicates the shard, because it needs no copy to join.
             foreach (var (incoming, ownShard) in layout.Free.OrderBy(free => free.ShardName.Length == 0).DistinctBy(free => free.Node.Zone))
             {
                 foreach (var (shard, outgoing) in Openings(shards.OrderBy(shard => shard.Name != ownShard), incoming))
@@ -56,7 +53,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         return null;
     }
 
-    /// <summary>Without a free node, a shard that is at risk anyway gives up a replica, and gets the one that this replaces in another shard.</summary>
+    /// <summary>Without a free node, a shard that is already at risk lends a replica to another shard, and gets the replaced node in return.</summary>
     private ZoneStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
         .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null).Select(replica => new ZoneStep(shard.Name, null, replica)))
         .FirstOrDefault();
@@ -68,7 +65,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
     }
 
-    /// <summary>The step by which another shard takes a node that does not suit the shard that lacks one.</summary>
+    /// <summary>The step that swaps a free node into another shard, when its zone does not suit the shard that lacks a member.</summary>
     private ZoneStep? Exchange(ZonedShard lacking, ZonedNode node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
             .Select(opening => (Step: new ZoneStep(opening.Shard.Name, node, opening.Outgoing), Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
@@ -76,9 +73,7 @@ public sealed class ZonePlanner(int nodesPerShard)
             .OrderByDescending(choice => choice.Gain)
             .FirstOrDefault().Step;
 
-    /// <summary>
-    /// Ends a replacement that has only added its node: the shard has no quorum, or its master changed halfway. An extra member that is in nobody's way stays, because an operator may have added it.
-    /// </summary>
+    /// <summary>Finishes a replacement that has only added its node, because the shard has no quorum or its master changed halfway. An extra member that blocks no repair stays, because an operator may have added it.</summary>
     private ZoneStep? Trim(ZoneLayout layout)
     {
         var lacking = FindShort(layout);
@@ -113,7 +108,7 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private int Excess(ZonedShard shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
 
-    /// <summary>A quorum of two can lose nothing, but its data still survive in a second zone.</summary>
+    /// <summary>The most members per zone, at least 1: a quorum of two cannot lose a member, but its data still survive in a second zone.</summary>
     private int PerZoneMax(ZonedShard shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
 
     private static int CountIn(ZonedShard shard, string zone) => shard.Members.Count(member => member.Zone == zone);

@@ -1,22 +1,19 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
-/// <remarks>
-/// The next order follows from where the nodes are, so any sentinel can continue a repair. While a member is away there is no step, and the usual rules complete the shards.
-/// No write depends on this class: a master changes its quorum safely whatever it is told, and a node that counts refuses to leave.
-/// </remarks>
+/// <remarks>The next order follows from the current layout, so any sentinel can continue a repair. While a member is down there is no step, and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.</remarks>
 internal sealed class ZoneRepair(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
 {
-    /// <summary>How long all shards must have been well before a step begins.</summary>
+    /// <summary>How long all shards must have been healthy before a step begins.</summary>
     private const long CalmMs = 5_000;
 
-    /// <summary>The same before a shard lends a replica: more nodes may be about to start, or the next one about to restart.</summary>
+    /// <summary>The longer wait before a shard lends a replica, because more nodes may be about to start, or another node about to restart.</summary>
     private const long CalmBeforeLendingMs = 30_000;
 
-    /// <summary>A step that takes longer is put off for the same time, so that its node can go where it is missed.</summary>
+    /// <summary>A step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>Each repetition of an order waits twice as long: a sentinel that sees the cluster differently may be undoing it.</summary>
+    /// <summary>The wait doubles with each repetition of an order, up to this many times, because a sentinel with a different view may be undoing it.</summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneSurvey _survey = new(roster, times, effects);
@@ -34,27 +31,27 @@ internal sealed class ZoneRepair(NodeRoster roster, PlaceTimes times, IPlaceEffe
         /// <summary>The incoming node leaves the shard that does not need it.</summary>
         Release,
 
-        /// <summary>It becomes a replica in its new shard.</summary>
+        /// <summary>The incoming node becomes a replica in its new shard.</summary>
         Join,
 
-        /// <summary>It has the data, and the members change.</summary>
+        /// <summary>The incoming node has the data, and the member list changes.</summary>
         Switch,
     }
 
     /// <summary>Whether steps may begin. One that is under way when this is turned off is finished.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>The shard for which the present step needs a free node; null if it does not need this one.</summary>
+    /// <summary>The shard that the current step moves this free node to; null if the step does not use it.</summary>
     public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
 
     /// <summary>Whether a shard that lacks a member is about to get one.</summary>
     public bool IsRefilling(string shardName, long now) => _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < PlaceTimes.RestartMs;
 
-    /// <summary>The next step, in words for an operator; null: there is none.</summary>
+    /// <summary>Describes the next step for an operator; null if there is none.</summary>
     public string? Explain() => _plan.Step is not { } step ? null
         : $"to spread the shards over the zones, {step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
 
-    /// <summary>Finds the present step, and gives its next order if that is due.</summary>
+    /// <summary>Finds the current step, and issues its next order if that is due.</summary>
     public void Look(ClusterView view, long now)
     {
         var layout = _survey.Read(view, now);

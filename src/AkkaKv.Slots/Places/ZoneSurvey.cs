@@ -1,11 +1,11 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Turns what a sentinel has heard into a <see cref="ZoneLayout"/>, and says whether nodes are well enough for a repair.</summary>
+/// <summary>Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether nodes are healthy enough for a repair.</summary>
 internal sealed class ZoneSurvey(NodeRoster roster, PlaceTimes times, IPlaceEffects effects)
 {
     private Dictionary<ShardNode, long> _downSince = [];
 
-    /// <summary>The layout; null while a member is away, is about to stop or runs an earlier release, or a shard is not known.</summary>
+    /// <summary>The layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
     public ZoneLayout? Read(ClusterView view, long now)
     {
         _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct().ToDictionary(node => node, node => _downSince.GetValueOrDefault(node, now));
@@ -28,7 +28,7 @@ internal sealed class ZoneSurvey(NodeRoster roster, PlaceTimes times, IPlaceEffe
         return new ZoneLayout(shards, [.. free.Where(node => CanTakePart(node) && !roster.WasToldToStop(node)).Select(node => new FreeNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
     }
 
-    /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has got the last change of the members.</summary>
+    /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has the latest member list.</summary>
     public bool IsInStep(ShardNode node, Shard shard, long now) =>
         roster.ConditionOf(node) is { } condition && condition.Source == shard.Master && shard.Nodes.Contains(node) && !roster.MayLackWrites(node, shard, now)
         && condition.Members.SequenceEqual(roster.Counting.GetValueOrDefault(shard.Name, []));
@@ -38,7 +38,7 @@ internal sealed class ZoneSurvey(NodeRoster roster, PlaceTimes times, IPlaceEffe
         if (!present.Contains(shard.Master) || !effects.IsWatched(shard.Name) || !roster.KnowsMembers(shard.Name, now))
             return null;
 
-        // A handover may have made a node the master that does not count yet.
+        // After a handover, the master may not be a quorum member yet.
         var counting = roster.Counting.GetValueOrDefault(shard.Name);
         List<ShardNode> members = [shard.Master, .. present.Where(node => node != shard.Master && counting?.Contains(node.ToString()) != false)];
         var isAnyAway = counting is null
