@@ -61,7 +61,7 @@ public sealed record FoundedCluster(string Secret, int NodesPerShard, IReadOnlyL
         }
         catch (Exception problem) when (problem is KeyNotFoundException or InvalidOperationException or OverflowException)
         {
-            throw new FormatException("That is no cluster.", problem);
+            throw new FormatException("The JSON does not describe a cluster.", problem);
         }
     }
 

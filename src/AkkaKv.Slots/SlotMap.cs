@@ -73,14 +73,14 @@ public sealed class SlotMap : IEquatable<SlotMap>
             foreach (var ((first, last), from, _) in shards[shard].Slots)
             {
                 if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(Nobody))
-                    throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are none, or belong to another shard, too.");
+                    throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are invalid, or also belong to another shard.");
                 owners.AsSpan(first, last - first + 1).Fill((ushort)shard);
             }
         }
 
         var map = new SlotMap(version, [.. shards.Select(shard => shard.Shard)], owners, Join(shards.SelectMany(shard => shard.Slots), owners), []);
         foreach (var move in moves ?? [])
-            map = map.With(move) ?? throw new FormatException($"The slots {move} cannot be on their way.");
+            map = map.With(move) ?? throw new FormatException($"The slots {move} cannot be moved in this map.");
         return map;
     }
 

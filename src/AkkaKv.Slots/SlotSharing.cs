@@ -80,11 +80,11 @@ public sealed class SlotSharing(Func<string, long, bool> isEmptied, Func<string,
             yield return $"{move.Slots.Sum(range => range.Count)} slots are on their way from {move.From} to {move.To}";
         var known = KnownLoads(view, now);
         foreach (var load in known.Where(one => one.IsIndivisible))
-            yield return $"{load.ShardName} keeps more than its share: nearly all of that is one slot's";
+            yield return $"{load.ShardName} keeps more than its share: a single slot has nearly all of its load";
         if (map.Moves.Count > 0 || FindShare(map, view, known, now) is not { } share)
             yield break;
         var when = IsLeaving(share, known) ? "now"
-            : !IsOn ? "not before balance is yes again"
+            : !IsOn ? "when the balance is resumed"
             : _withoutShare.Count > 0 ? "in a few seconds"
             : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
         yield return string.Create(CultureInfo.InvariantCulture, $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");

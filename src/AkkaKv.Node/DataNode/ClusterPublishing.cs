@@ -15,7 +15,7 @@ internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine e
         if (payload.Length + channel.Length <= BytesMax)
             context.Shell.Announcer.Post(new MessagePublished(channel.ToArray(), payload.ToArray(), context.ShardName, engine.Replication.IsReplica));
         else
-            context.Log.Warning("A message of {0} bytes is too long for the nodes of other shards; their listeners do not get it", payload.Length);
+            context.Log.Warning("A message of {0} bytes is too large to forward to other shards; their subscribers do not receive it", payload.Length);
     }
 
     /// <summary>Delivers a message published on another node. Router clients subscribe on one node of every shard, so here they get only this shard's messages.</summary>

@@ -80,7 +80,7 @@ internal sealed class ConfigurationRewrite
     {
         var changed = FindChanges();
         if (changed.Find(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal) && setting.Path.Count(c => c == '.') > 4) is not null)
-            return "ERR Rewriting config file: a user's name has a dot in it; such users can only be kept in a file of users";
+            return "ERR Rewriting config file: a user's name has a dot in it; such users can only be saved in an ACL file";
         var error = Write(() => _file.Write(changed));
         if (error is null && changed.Exists(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal)))
             _usersSaved();

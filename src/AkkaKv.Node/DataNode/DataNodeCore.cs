@@ -201,7 +201,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         }
         else
         {
-            _context.Log.Error(defect, "A defect inside the server, at {0}; the data stay", message.GetType().Name);
+            _context.Log.Error(defect, "A defect inside the server, at {0}; the node keeps its data and goes on", message.GetType().Name);
         }
     }
 

@@ -85,7 +85,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         var unsaved = IsStopped ? null : Save(signal?.Save, isForGood);
         if (unsaved is not null && signal is { Force: true })
         {
-            context.Log.Warning("The node ends as it was told to, though {0}", unsaved);
+            context.Log.Warning("Forced shutdown: the node stops although {0}", unsaved);
             unsaved = null;
         }
 
@@ -127,7 +127,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
                 return;
             }
 
-            context.Log.Warning("The node ends before all of its replicas have everything");
+            context.Log.Warning("The node stops before all its replicas have caught up");
         }
 
         asker.Post(answer);

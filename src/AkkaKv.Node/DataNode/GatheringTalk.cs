@@ -35,7 +35,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
             return;
         if (cluster.Founded is null && gathering.Found(_secret, nowMs) is { } founded)
         {
-            log.Info("All slots have their masters: the cluster begins");
+            log.Info("All slots are assigned: starting the cluster");
             (cluster.Founded, _foundedAt) = (founded, nowMs);
             gathering.Join(founded, nowMs);
         }
@@ -72,7 +72,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
         if (answer is not { Kind: RespKind.Bulk } told)
         {
             if (_failed.Add(other))
-                log.Warning("{0} is to be a node of this cluster, and does not answer: {1}", other, answer is { } error ? error.Text : "it cannot be connected to");
+                log.Warning("{0} should join this cluster but does not answer: {1}", other, answer is { } error ? error.Text : "the connection failed");
             return;
         }
 
@@ -94,7 +94,7 @@ internal sealed class GatheringTalk(Machine machine, ClusterState cluster, Repli
         }
         catch (Exception problem) when (problem is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            log.Warning("{0} is to be a node of this cluster, and says what is not understood: {1}", other, problem.Message);
+            log.Warning("{0} should join this cluster but sent an invalid answer: {1}", other, problem.Message);
         }
     }
 }

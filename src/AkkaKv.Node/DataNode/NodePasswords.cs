@@ -46,7 +46,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         if (Settings.SecretFileOf(MasterPassword) is not null)
             Follow(Settings.Replication.MasterPassword, Passwords.SetMasterPasswordFromFile);
         if (engine.Settings.RequirePass.Length > 0 && !Passwords.IsRequirePassInForce)
-            context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default stand over it. Change that user's password with ACL SETUSER", Password);
+            context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default override it. Change that user's password with ACL SETUSER", Password);
         return isOutdated;
     }
 

@@ -36,7 +36,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     {
         if (_agreement.GiveUpWaiting(context.MonotonicMs))
         {
-            context.Log.Warning("No sentinel has said who is master: this node serves as the master that its configuration makes it");
+            context.Log.Warning("No sentinel has named a master in time: this node serves as master, as configured");
             replication.ConfirmMaster();
         }
 
@@ -60,7 +60,7 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
                 context.Log.Info("The sentinels confirm this node as the master, epoch {0}", change.ConfigEpoch);
                 break;
             case RoleVerdict.TakeRole:
-                context.Log.Info("The sentinels name this node as the master, epoch {0}: it was made one since its configuration was written", change.ConfigEpoch);
+                context.Log.Info("The sentinels name this node as the master, epoch {0}: it was promoted after its configuration was written", change.ConfigEpoch);
                 replication.ReplicaOf(null, 0);
                 break;
             case RoleVerdict.Follow:
@@ -74,6 +74,6 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     public void OnQuorumNodes(QuorumNodesTold told)
     {
         if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)
-            context.Log.Warning("The sentinels want other nodes to count in the quorum, {0}: {1}", told.Nodes, problem);
+            context.Log.Warning("Cannot change the quorum members to {0} as the sentinels request: {1}", told.Nodes, problem);
     }
 }

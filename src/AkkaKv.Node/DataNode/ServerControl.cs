@@ -219,7 +219,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            context.Log.Warning("The file of users cannot be written: {0}", exception.Message);
+            context.Log.Warning("The ACL file cannot be written: {0}", exception.Message);
             return false;
         }
     }

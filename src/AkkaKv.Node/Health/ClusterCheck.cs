@@ -34,7 +34,7 @@ internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
         if (facts.AwaitsCluster)
             return new("no_shard", Severity.Down, "This node is not part of a cluster yet", "Run redis-cli --cluster create with all nodes, or add-node.");
         if (!facts.ExpectsSentinels)
-            return new("no_failover", Severity.Degraded, "This process knows of nothing that would replace a failed master", "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
+            return new("no_failover", Severity.Degraded, "This process knows no sentinels, so a failed master may not be replaced", "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
         var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true } || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
         return hasLease
             ? new("no_sentinel", Severity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
@@ -58,7 +58,7 @@ internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
         }
         else if (view.HasShards && missing > 0)
         {
-            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch", "Start that shard's nodes with their files. New nodes in their place begin WITHOUT its keys.")
+            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch", "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys.")
             {
                 Subject = $"{missing} of {KeySlot.Count}",
             };

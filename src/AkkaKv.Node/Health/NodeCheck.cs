@@ -24,7 +24,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
         if (node.Seen.RefusesLogin)
             return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
         if (shard.Counts(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
-            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a place", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
+            return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
         if (!node.IsMaster && !shard.Counts(node))
         {
             return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
@@ -35,7 +35,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
 
         if (node.Seen.IsConnected && !node.CountsAsDown)
             return new("node_silent", Severity.Degraded, "A data node does not answer INFO", "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
-        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which takes its place while the shard has a majority. If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
+        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
         return new("node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
             Commands = [Finding.Kubectl(node.Address, "describe pod")],
@@ -62,7 +62,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
         if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
             return new("link_down", Severity.Degraded, "A replica has stopped confirming its master's writes", "Check the network between them.");
         return Info["slave_data_may_differ"] == "1"
-            ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, makes it load everything anew.")
+            ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
             : null;
     }
 

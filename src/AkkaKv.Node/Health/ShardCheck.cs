@@ -81,7 +81,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
         if (!shard.KeepsMinReplicasWithoutAnyOne())
             return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write", "Run more replicas, or lower it on all nodes of the shard.");
         if (shard.Present <= shard.Majority)
-            return new("no_failover", Severity.Degraded, "The master hears only a bare majority of its data nodes", "Check the network between them.");
+            return new("no_failover", Severity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
 
         // This happens, for example, when all sentinels answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
@@ -113,7 +113,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
             where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != History.Switched
             orderby attempt.Epoch descending
             select (view.Self.Address, attempt.Outcome)).ToList();
-        return failed.Count < 2 ? null : new("elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "They go on by themselves. Mend the shard's other problems.")
+        return failed.Count < 2 ? null : new("elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")
         {
             Subject = $"{failed.Count} times, last {failed[0].Outcome}",
             Commands = [Finding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],

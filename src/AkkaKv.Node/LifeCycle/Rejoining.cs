@@ -30,7 +30,7 @@ internal sealed class Rejoining(IClusterParts parts, SerialQueue queue, ILog log
     {
         if (!TryEnd(endedAttempt))
             return;
-        log.Warning("This node is not a member of the cluster any more, and joins it again. Its data stay");
+        log.Warning("This node is not a member of the cluster any more, and joins it again. It keeps its data");
         var attempt = _attempt;
         try
         {

@@ -57,7 +57,7 @@ internal sealed class ShareGiver(MoveHost host, Action<IReadOnlyList<SlotRange>,
         }
 
         _indivisibleUntil = Now + IndivisibleMs;
-        host.Log.Info("No slots go to {0}: nearly all of this shard's load is one slot's", share.To);
+        host.Log.Info("No slots are moved to {0}: a single slot has nearly all of this shard's load", share.To);
     }
 
     private void EndSurvey()

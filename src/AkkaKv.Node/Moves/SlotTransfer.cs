@@ -207,7 +207,7 @@ internal sealed class SlotTransfer
         }
 
         if (reason != _state.Problem)
-            _host.Log.Warning("Slots {0} move anew: {1}", Move, reason);
+            _host.Log.Warning("Retrying the move of slots {0}: {1}", Move, reason);
         _state.Problem = reason;
         _state.Enter(Connecting, Now);
         CloseAttempt();

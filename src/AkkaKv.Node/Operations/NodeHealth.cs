@@ -10,7 +10,7 @@ public static class NodeHealth
     public static string? Problem(NodeReport report)
     {
         if (report.Silent != RoleSet.None)
-            return "does not answer: it starts, or a script holds it up";
+            return "does not answer: it is starting, or a script holds it up";
         if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
             return reason;
         if (report is { Data: null, Router: null, Sentinel: { Process.HasShards: true, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
@@ -18,7 +18,7 @@ public static class NodeHealth
         if (report.Data is not { } data)
             return null;
         var info = new InfoLines(data.Info);
-        return info["loading"] != "0" ? "loads its data, or waits to hear who is master"
+        return info["loading"] != "0" ? "loads its data, or waits for the sentinels to name the master"
             : info["quorum_problem"] is { Length: > 0 } problem ? problem
             : info["quorum_serving"] == "0" ? "cannot know yet whether it has every acknowledged write: it waits for its lease, or for a majority of the data nodes to confirm it as master"
             : info["role"] == "slave" && info["master_link_status"] != "up" ? $"has no link to its master {info.Address("master_host", "master_port")}"

@@ -90,8 +90,8 @@ internal sealed class NodeDeparture(
         if (step is LeaveStep.StopAfterTimeout or LeaveStep.StopAlone)
         {
             log.Warning(step == LeaveStep.StopAlone
-                ? "This node stops and keeps its place and its files: no sentinel answers, and no other shard keeps running"
-                : "This node stops, and others do not have yet what only its shard has: akkakv.leave-timeout is over. Start it again, or another one with its files");
+                ? "This node stops and keeps its shard assignment and its files: no sentinel answers, and no other shard keeps running"
+                : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. Start it again, or another one with its files");
             End(LeaveVerdict.Go);
             return;
         }

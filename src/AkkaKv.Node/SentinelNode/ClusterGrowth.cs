@@ -58,7 +58,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
 
         if (!_newcomers.Remove((status.Host, status.Port), out var name) || masters.Find(name) is not null)
             return;
-        log.Info("{0} has come with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
+        log.Info("{0} has joined with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
         var address = new HostPort(status.Host, status.Port);
         Watch(name, address);
 

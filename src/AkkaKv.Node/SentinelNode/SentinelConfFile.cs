@@ -46,7 +46,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
             {
                 if (!_hasFailed)
-                    log.Info("{0} cannot be written: what this sentinel learns is in its own directory alone ({1})", path, problem.Message);
+                    log.Info("{0} cannot be written: this sentinel saves its state only in its own directory ({1})", path, problem.Message);
                 _hasFailed = true;
             }
         }

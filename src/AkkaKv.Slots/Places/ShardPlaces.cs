@@ -155,7 +155,7 @@ public sealed class ShardPlaces
             if (IsEmptied(shard.Name, now))
                 yield return $"{shard.Name} gives its slots away, because its nodes are told to stop";
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
-                yield return $"{shard.Name} lacks a node: one that is left over gets its place {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
+                yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
         }
 
         if (_repair.Explain() is { } step)
@@ -163,9 +163,9 @@ public sealed class ShardPlaces
         var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
         if (waiting.Count == 0)
             yield break;
-        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is" : "are")} left over; {_roster.NodesPerShard} make a shard";
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard";
         if (_spares.FindUnknown(view, now) is { } unknown)
-            yield return $"nodes that are left over may be members of {unknown}, and get no other place until one of its nodes is back or it is removed";
+            yield return $"the spares may be members of {unknown}, and are not assigned elsewhere until one of its nodes is back or it is removed";
     }
 
     /// <summary>Proposes the first slot map, with the current shards, once their masters are known.</summary>

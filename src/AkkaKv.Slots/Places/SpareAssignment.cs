@@ -22,7 +22,7 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null).Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
             return;
-        effects.Say($"{string.Join(", ", placement.Newcomers)} get their place in {placement.ShardName}");
+        effects.Say($"{string.Join(", ", placement.Newcomers)} are assigned to {placement.ShardName}");
         Reserve(placement.ShardName);
         _incompleteSince.Remove(placement.ShardName);
         foreach (var newcomer in placement.Newcomers)

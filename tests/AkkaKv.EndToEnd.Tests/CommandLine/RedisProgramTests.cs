@@ -162,7 +162,7 @@ public sealed class RedisProgramTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_directory.FullName, "dump.rdb", "taken"));
         node.Signal("TERM");
         Assert.Equal(0, await node.EndAsync());
-        Assert.Contains("ends as it was told to", node.Output);
+        Assert.Contains("Forced shutdown", node.Output);
     }
 
     [Fact]

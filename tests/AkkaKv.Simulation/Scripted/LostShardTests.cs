@@ -103,7 +103,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         // The sentinels want the spare in the place of the absent member, which a master that does not serve cannot bring about.
         spare.IsWanted = true;
         spare.Start();
-        AwaitLog(Sentinel, $"{spare.Plan.DataAddress} get their place in shard1");
+        AwaitLog(Sentinel, $"{spare.Plan.DataAddress} are assigned to shard1");
         World.Run(5_000);
         Kill(early, spare);
         Restart(late);

@@ -168,7 +168,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
 
     void IPlaceEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IPlaceEffects.Say(string text) => Assert.Contains("get their place in", text);
+    void IPlaceEffects.Say(string text) => Assert.Contains("are assigned to", text);
 
     private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
 
