@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence;
 
-/// <summary>
-/// The digest of data that DEBUG DIGEST shows, bit by bit that of Redis (debug.c): equal for equal data, whatever the order of keys and members and however
-/// they are kept in memory. For comparing servers; it protects from nothing.
-/// </summary>
+/// <summary>The digest that DEBUG DIGEST shows, identical to Redis's (debug.c). It is equal for equal data, whatever the order of keys and members and whatever their encoding. It serves to compare servers and is no security measure.</summary>
 public struct DataDigest
 {
     private ValueDigest _digest;

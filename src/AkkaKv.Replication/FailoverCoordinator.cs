@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// FAILOVER: a master gives its role to a replica without losing a write. It holds writes back, waits until a replica has confirmed
-/// everything and nobody waits for an answer, then follows it and asks it to take over; states, texts and rules are Redis 7.0's.
+/// FAILOVER: a master hands its role to a replica without losing a write. It pauses writes, waits until a replica has caught up
+/// and no reply is held, then follows that replica and asks it to take over; states, texts and rules are Redis 7.0's.
 /// <code>
 ///            Request                     a replica has everything, or time is over with FORCE            accepted
 ///   None ──────────────► WaitsForSync ───────────────────────────────────────────────────► InProgress ──────────► None, a replica
@@ -20,10 +20,10 @@ public sealed class FailoverCoordinator
 
     public PlannedFailoverState State { get; private set; }
 
-    /// <summary>Whether one is under way: the offset must then stand still, and nobody may be told to follow somebody else.</summary>
+    /// <summary>Whether a planned failover is under way. Meanwhile the offset must not move, and REPLICAOF from clients is refused.</summary>
     public bool IsUnderWay => State != PlannedFailoverState.None;
 
-    /// <summary>FAILOVER. Returns why not, or null when it has begun.</summary>
+    /// <summary>FAILOVER. Returns the error, or null if the failover has begun.</summary>
     public string? Request(long now, FailoverRequest request, bool isReplica, ReplicaRoster roster, List<FailoverEffect> outbox)
     {
         if (Refusal(request, isReplica, roster) is { } error)
@@ -36,7 +36,7 @@ public sealed class FailoverCoordinator
         return null;
     }
 
-    /// <summary>FAILOVER ABORT. Returns why not, or null.</summary>
+    /// <summary>FAILOVER ABORT. Returns the error, or null.</summary>
     public string? Abort(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)
@@ -45,11 +45,11 @@ public sealed class FailoverCoordinator
         return null;
     }
 
-    /// <summary>Looks whether a replica has everything, or the time is over. Call it when replicas have confirmed something, and several times a second.</summary>
-    /// <param name="now">Now.</param>
+    /// <summary>Checks whether a replica has caught up, or the timeout has passed. Call it after replicas have confirmed an offset, and several times a second.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="offset">The offset of the last byte of the stream.</param>
     /// <param name="roster">The attached replicas.</param>
-    /// <param name="owesAnswers">Whether clients wait to hear that what they wrote is safe. A replica would not know whom to tell.</param>
+    /// <param name="owesAnswers">Whether replies to writes are still held. This node could not send them once it is a replica.</param>
     /// <param name="outbox">Where the effects go.</param>
     public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
     {
@@ -82,7 +82,7 @@ public sealed class FailoverCoordinator
             Abort("Failover target rejected psync request", outbox);
     }
 
-    /// <summary>Somebody with more authority has told this node what it is: the failover has no object any more.</summary>
+    /// <summary>Cancels the failover, because a higher authority has assigned this node a role.</summary>
     public void Drop(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)

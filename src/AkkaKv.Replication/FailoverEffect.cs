@@ -7,13 +7,13 @@ public abstract record FailoverEffect
     {
     }
 
-    /// <summary>Hold back whatever changes data: the offset must not move any more, except for one request for confirmations.</summary>
+    /// <summary>Pause all writes. The offset must not move any more, except for one request for confirmations.</summary>
     public sealed record PauseWrites : FailoverEffect
     {
         public static readonly PauseWrites Instance = new();
     }
 
-    /// <summary>Let writes go on, as what this node is now.</summary>
+    /// <summary>Resume writes, under the role that this node has now.</summary>
     public sealed record ResumeWrites : FailoverEffect
     {
         public static readonly ResumeWrites Instance = new();
@@ -28,6 +28,6 @@ public abstract record FailoverEffect
         public static readonly TakeRoleBack Instance = new();
     }
 
-    /// <summary>Worth a line in the log.</summary>
+    /// <summary>Log this message.</summary>
     public sealed record Announce(string Text) : FailoverEffect;
 }

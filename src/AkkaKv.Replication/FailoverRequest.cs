@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>What FAILOVER asks for.</summary>
-/// <param name="Host">TO: the target's address as INFO shows it, in any case; null for whichever replica has everything first.</param>
+/// <param name="Host">TO: the target's address as INFO shows it, case-insensitive; null for the first replica that catches up.</param>
 /// <param name="Port">TO: the target's port.</param>
-/// <param name="IsForced">FORCE: when the time is over, the target takes over with what it has.</param>
-/// <param name="TimeoutMs">TIMEOUT: how long to wait for the target to have everything, in milliseconds; null for ever.</param>
+/// <param name="IsForced">FORCE: after the timeout, the target takes over even if it has not caught up.</param>
+/// <param name="TimeoutMs">TIMEOUT: how long to wait for the target to catch up, in milliseconds; null for no limit.</param>
 public sealed record FailoverRequest(string? Host, long Port, bool IsForced, long? TimeoutMs);

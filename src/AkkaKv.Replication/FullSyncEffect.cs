@@ -7,18 +7,16 @@ public abstract record FullSyncEffect
     {
     }
 
-    /// <summary>
-    /// Take a snapshot and tell these replicas that theirs begins. If there can be none now, say <see cref="FullSyncQueue.BeginFailed"/>.
-    /// </summary>
+    /// <summary>Begin a snapshot for these replicas. If none can be taken now, call <see cref="FullSyncQueue.BeginFailed"/>.</summary>
     public sealed record Begin(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
-    /// <summary>Write the next piece, give it to these replicas, and say <see cref="FullSyncQueue.Written"/>.</summary>
+    /// <summary>Write the next piece, give it to these replicas, and call <see cref="FullSyncQueue.Written"/>.</summary>
     public sealed record WritePiece(IReadOnlyList<long> Replicas) : FullSyncEffect;
 
     /// <summary>Close the link of a replica; <see cref="FullSyncQueue.Leave"/> was done already.</summary>
     public sealed record Drop(long Replica, string Reason) : FullSyncEffect;
 
-    /// <summary>Nobody wants the rest of the snapshot.</summary>
+    /// <summary>Abandon the snapshot, because no replica is left to receive it.</summary>
     public sealed record Abandon : FullSyncEffect
     {
         public static readonly Abandon Instance = new();

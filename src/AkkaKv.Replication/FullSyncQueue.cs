@@ -1,9 +1,9 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// Who gets a full resynchronisation when: one snapshot at a time, shared by all replicas that wait when it begins, so that a fleet that comes
-/// back costs two walks through the data and not one for each replica. A snapshot goes as fast as the slowest of its replicas takes it; one that
-/// takes nothing at all while others wait is dropped and comes again later.
+/// Schedules full resynchronisations: one snapshot at a time, shared by all replicas that wait when it begins, so that many reconnecting replicas
+/// cost two scans of the data instead of one each. A snapshot proceeds at the speed of its slowest replica. A replica that
+/// reads nothing while others wait is dropped, and reconnects later.
 /// <code>
 ///   asked ──► waiting ──Begin──► taking (ready ◄──► busy with a piece) ──last piece──► gone from here
 /// </code>
@@ -13,7 +13,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 {
     private const long RetryMs = 500;
 
-    /// <summary>A moment's fullness of the network is no reason to drop anybody, whatever is kept.</summary>
+    /// <summary>A replica is not dropped for a shorter stall than this, however much memory its snapshot retains.</summary>
     private const long KeptGraceMs = 1_000;
 
     private readonly List<Waiting> _waiting = [];
@@ -21,7 +21,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     private bool _isRunning;
     private long _notBefore;
 
-    /// <summary>The rules, which may change at any time.</summary>
+    /// <summary>The settings, which may change at any time.</summary>
     public FullSyncSettings Settings { get; set; } = settings;
 
     /// <summary>How many replicas wait for a snapshot to begin.</summary>
@@ -30,10 +30,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>How many replicas take part in the snapshot that is under way.</summary>
     public int TakingCount => _taking.Count;
 
-    /// <summary>A replica needs everything.</summary>
-    /// <param name="now">Now.</param>
-    /// <param name="replica">Its number.</param>
-    /// <param name="isAlone">It must be told the length of the whole snapshot before it gets any of it, and shares with nobody.</param>
+    /// <summary>Queues a replica for a full resynchronisation.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="replica">The replica's number.</param>
+    /// <param name="isAlone">Whether the replica needs a snapshot of its own, for example because it needs the length in advance.</param>
     /// <param name="outbox">Where the effects go.</param>
     /// <param name="format">Only replicas with the same number share a snapshot.</param>
     public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
@@ -42,7 +42,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         BeginIfDue(now, outbox);
     }
 
-    /// <summary>A replica is gone. Nothing happens if it is not here any more.</summary>
+    /// <summary>Removes a replica. Does nothing if it is not in the queue.</summary>
     public void Leave(long now, long replica, List<FullSyncEffect> outbox)
     {
         _waiting.RemoveAll(waiting => waiting.Replica == replica);
@@ -69,7 +69,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         BeginIfDue(now, outbox);
     }
 
-    /// <summary>There can be no snapshot now: its replicas wait again, at the front.</summary>
+    /// <summary>No snapshot can be taken now, so its replicas return to the front of the queue.</summary>
     public void BeginFailed(long now)
     {
         _waiting.InsertRange(0, _taking.Select(taking => new Waiting(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
@@ -79,8 +79,8 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     }
 
     /// <summary>Time has passed. To be called several times a second.</summary>
-    /// <param name="now">Now.</param>
-    /// <param name="keptBytes">What is kept in memory because the snapshot has not come to it yet.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="keptBytes">The memory retained for old values that the snapshot has not written yet.</param>
     /// <param name="outbox">Where the effects go.</param>
     public void Tick(long now, long keptBytes, List<FullSyncEffect> outbox)
     {
@@ -103,7 +103,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         outbox.Add(new FullSyncEffect.Drop(slow.Replica, reason));
     }
 
-    /// <summary>Writes the next piece if everybody can take it; gives the snapshot up if nobody is left, and begins the next.</summary>
+    /// <summary>Writes the next piece if all replicas are ready for it. If none is left, abandons the snapshot and begins the next.</summary>
     private void GoOn(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning && _taking.Count == 0)
@@ -153,7 +153,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 
         public bool IsReady { get; set; }
 
-        /// <summary>Since when it has the last piece, or is waited for at the beginning.</summary>
+        /// <summary>When the replica got its last piece, or when its snapshot began.</summary>
         public long BusySince { get; set; } = now;
     }
 }

@@ -3,15 +3,12 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// By what a replica and its master find out whether their hashes have one seed, without telling it. Cursors of SCAN would mean something else on a node with another one, so a replica that has the right
-/// data by another seed does not continue but gets everything, and the seed with it.
-/// </summary>
+/// <summary>A fingerprint by which a replica and its master compare their hash seeds without revealing them. SCAN cursors are valid only for one seed. So a replica with another seed gets a full resynchronisation, which includes the seed, even if it has the right data.</summary>
 public static class HashSeedMark
 {
     private const int Length = 8;
 
-    /// <summary>The mark of a seed: nobody finds the seed by it.</summary>
+    /// <summary>The fingerprint of a seed, from which the seed cannot be recovered.</summary>
     public static string Of(ulong seed)
     {
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];

@@ -1,12 +1,12 @@
 namespace AkkaKv.Replication;
 
-/// <summary>How far a failover that was asked for with FAILOVER is, on the master that gives its role away.</summary>
+/// <summary>The state of a FAILOVER command on the master that hands over its role.</summary>
 public enum PlannedFailoverState
 {
-    /// <summary>None is under way.</summary>
+    /// <summary>No planned failover is under way.</summary>
     None,
 
-    /// <summary>Writes are held back until a replica has everything.</summary>
+    /// <summary>Writes are paused until a replica has caught up.</summary>
     WaitsForSync,
 
     /// <summary>The target was chosen; this node follows it and asks it to take over.</summary>

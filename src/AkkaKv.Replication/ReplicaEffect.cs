@@ -10,7 +10,7 @@ public abstract record ReplicaEffect
     /// <summary>Send these bytes on the link.</summary>
     public sealed record Send(ReadOnlyMemory<byte> Bytes) : ReplicaEffect;
 
-    /// <summary>Send the snapshot, and say <see cref="ReplicaInput.SnapshotSent"/> after its last byte.</summary>
+    /// <summary>Send the snapshot, and report <see cref="ReplicaInput.SnapshotSent"/> after its last byte.</summary>
     public sealed record SendSnapshot : ReplicaEffect
     {
         public static readonly SendSnapshot Instance = new();
@@ -30,6 +30,6 @@ public abstract record ReplicaEffect
 
     /// <summary>Close the link.</summary>
     /// <param name="Reason">For the log.</param>
-    /// <param name="AfterSending">True if what was to be sent before must still be delivered.</param>
+    /// <param name="AfterSending">Whether the queued bytes must be sent before closing.</param>
     public sealed record Close(string Reason, bool AfterSending) : ReplicaEffect;
 }

@@ -4,30 +4,30 @@ using System.Text;
 
 namespace AkkaKv.Replication;
 
-/// <summary>What a replica told about itself with REPLCONF before it asked for the stream.</summary>
+/// <summary>The options that a replica sent with REPLCONF before it asked for the stream.</summary>
 public sealed class ReplicaHandshake
 {
     private const int AddressLengthMax = 255;
 
-    /// <summary>The ability by which a master of ours says that it gives its role only to a replica that has everything. Others pass over abilities they do not know.</summary>
+    /// <summary>The capability by which an AkkaKv master hands its role only to a replica that has caught up. Other servers ignore unknown capabilities.</summary>
     internal const string LosslessFailover = "lossless-failover";
 
-    /// <summary>The ability by which a replica of ours says by what seed its data are hashed: this, and a <see cref="HashSeedMark"/>.</summary>
+    /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedMark"/>.</summary>
     internal const string HashSeed = "hash-seed-";
 
-    /// <summary>The ability by which a replica of ours says to which shard it belongs: this, and the shard's name.</summary>
+    /// <summary>The prefix of the capability that carries an AkkaKv replica's shard name.</summary>
     internal const string Shard = "shard:";
 
-    /// <summary>The ability by which a replica of ours says to which cluster it belongs: this, and the cluster's id.</summary>
+    /// <summary>The prefix of the capability that carries an AkkaKv replica's cluster id.</summary>
     internal const string Cluster = "cluster:";
 
-    /// <summary>The ability by which a replica of ours says that it understands XIDMPRECORD, XCFGSET and XNACK, and keeps what they store.</summary>
+    /// <summary>The capability of an AkkaKv replica that understands XIDMPRECORD, XCFGSET and XNACK, and keeps their state.</summary>
     internal const string StreamState = "stream-state";
 
-    /// <summary>The ability by which a replica of ours says that it has the commands and types of Redis's modules ReJSON and bf.</summary>
+    /// <summary>The capability of an AkkaKv replica that has the commands and types of Redis's modules ReJSON and bf.</summary>
     internal const string ModuleTypes = "module-types";
 
-    /// <summary>The ability by which a replica of ours says that it keeps the definitions of search indexes.</summary>
+    /// <summary>The capability of an AkkaKv replica that keeps the definitions of search indexes.</summary>
     internal const string SearchIndexes = "search-indexes";
 
     private const string EpochAnswer = "OK quorum-epoch ";
@@ -40,31 +40,31 @@ public sealed class ReplicaHandshake
     /// <summary>The address under which the replica wants to be known; empty for the one it connects from.</summary>
     public string IpAddress { get; private set; } = "";
 
-    /// <summary>It can find the end of an RDB of unknown length by an end mark ("capa eof").</summary>
+    /// <summary>Whether the replica can find the end of an RDB of unknown length by an end mark ("capa eof").</summary>
     public bool UnderstandsEndMark { get; private set; }
 
-    /// <summary>It can learn a new replication id when it continues ("capa psync2").</summary>
+    /// <summary>Whether the replica accepts a new replication id in a partial resynchronisation ("capa psync2").</summary>
     public bool UnderstandsPsync2 { get; private set; }
 
-    /// <summary>It keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
+    /// <summary>Whether the replica keeps the newer state of streams ("capa stream-state", AkkaKv's own).</summary>
     public bool UnderstandsStreamState { get; private set; }
 
-    /// <summary>It has the types of the built-in modules ("capa module-types", AkkaKv's own).</summary>
+    /// <summary>Whether the replica has the types of the built-in modules ("capa module-types", AkkaKv's own).</summary>
     public bool UnderstandsModuleTypes { get; private set; }
 
-    /// <summary>It keeps the definitions of search indexes ("capa search-indexes", AkkaKv's own).</summary>
+    /// <summary>Whether the replica keeps the definitions of search indexes ("capa search-indexes", AkkaKv's own).</summary>
     public bool UnderstandsSearchIndexes { get; private set; }
 
-    /// <summary>It reads the stream for a backup or a copy, and nothing counts it or waits for it ("capa observer", AkkaKv's own).</summary>
+    /// <summary>Whether the client reads the stream for a backup or a copy, and is neither counted nor waited for ("capa observer", AkkaKv's own).</summary>
     public bool IsObserver { get; private set; }
 
-    /// <summary>It could take its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
+    /// <summary>Whether the replica could receive its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
     public bool OffersRdbChannel { get; private set; }
 
     /// <summary>The first number of "version", which Valkey sends since 8.0, and our replicas for the sake of Valkey masters; 0 when it did not say.</summary>
     public int ValkeyMajorVersion { get; private set; }
 
-    /// <summary>It gives its role away, and only to who has everything ("capa lossless-failover", AkkaKv's own).</summary>
+    /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>
     public bool GivesRoleOnlyWithEverything { get; private set; }
 
     /// <summary>The <see cref="Replication.HashSeedMark"/> of its data ("capa hash-seed-…", AkkaKv's own); empty when it did not say.</summary>
@@ -76,13 +76,13 @@ public sealed class ReplicaHandshake
     /// <summary>The cluster that it belongs to ("capa cluster:…", AkkaKv's own); empty when it did not say.</summary>
     public string ClusterId { get; private set; } = "";
 
-    /// <summary>What it says of itself as a member of a quorum ("capa quorum-member:…", AkkaKv's own); null: nothing.</summary>
+    /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>
     public QuorumStatement? Member { get; private set; }
 
-    /// <summary>The epoch of this master's lease when it answered that; 0: it had none.</summary>
+    /// <summary>The epoch of this master's lease when it answered the handshake; 0 if it had no lease.</summary>
     public long HeardInEpoch { get; set; }
 
-    /// <summary>It wants the RDB and not the stream ("rdb-only 1", redis-cli --rdb).</summary>
+    /// <summary>Whether the client wants only the RDB, without the stream ("rdb-only 1", redis-cli --rdb).</summary>
     public bool WantsRdbOnly { get; private set; }
 
     /// <summary>Whether its RDB has no keys ("rdb-filter-only functions").</summary>
@@ -91,7 +91,7 @@ public sealed class ReplicaHandshake
     /// <summary>Whether its RDB has no functions ("rdb-filter-only" without them).</summary>
     public bool ExcludesFunctions { get; private set; }
 
-    /// <summary>What a member of a quorum is answered by a master that has a lease: "OK", and the epoch of that lease.</summary>
+    /// <summary>The reply to REPLCONF: "OK", followed by the lease's epoch if the replica is a quorum member and this master has a lease.</summary>
     public string Answer => Member is not null && HeardInEpoch > 0 ? string.Create(CultureInfo.InvariantCulture, $"{EpochAnswer}{HeardInEpoch}") : "OK";
 
     /// <summary>The epoch in a line that a master has answered; 0: there is none.</summary>
@@ -106,7 +106,7 @@ public sealed class ReplicaHandshake
         ? null
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
 
-    /// <summary>What the replica gets from a master whose data have this mark, if its place in the history allows <paramref name="byHistory"/>.</summary>
+    /// <summary>Returns <paramref name="byHistory"/>, or a full resynchronisation if the replica's hash seed differs from the master's.</summary>
     public SyncDecision Decide(SyncDecision byHistory, string ownHashSeedMark) =>
         byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? SyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;
 
@@ -130,7 +130,7 @@ public sealed class ReplicaHandshake
         }
         else if (Ascii.EqualsIgnoreCase(option, "capa"u8))
         {
-            // Abilities that are not known are those of newer replicas; they are simply not made use of.
+            // Unknown capabilities come from newer replicas, and are ignored.
             UnderstandsEndMark |= Ascii.EqualsIgnoreCase(value, "eof"u8);
             UnderstandsPsync2 |= Ascii.EqualsIgnoreCase(value, "psync2"u8);
             UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
@@ -171,7 +171,7 @@ public sealed class ReplicaHandshake
         return null;
     }
 
-    /// <summary>What is named is in the RDB, and nothing else.</summary>
+    /// <summary>Applies rdb-filter-only: the RDB contains only the named parts.</summary>
     private string? ApplyFilter(string names)
     {
         ExcludesData = ExcludesFunctions = true;

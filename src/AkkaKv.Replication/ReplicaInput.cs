@@ -7,7 +7,7 @@ public abstract record ReplicaInput
     {
     }
 
-    /// <summary>It needs everything and waits until its snapshot begins, which <see cref="Decided"/> will say.</summary>
+    /// <summary>The replica needs a full resynchronisation and waits for its snapshot. <see cref="Decided"/> reports when that begins.</summary>
     public sealed record Waits : ReplicaInput
     {
         public static readonly Waits Instance = new();
@@ -16,10 +16,10 @@ public abstract record ReplicaInput
     /// <summary>The decision on its PSYNC, with the id and offset of the master's history at that moment (for a full one: those of the snapshot).</summary>
     public sealed record Decided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
-    /// <summary>Its PSYNC is answered with this error, in the place of a decision.</summary>
+    /// <summary>The replica's PSYNC is refused with this error.</summary>
     public sealed record Refused(string Error) : ReplicaInput;
 
-    /// <summary>The stream goes on with a command that it does not understand.</summary>
+    /// <summary>The next command in the stream is one that the replica does not understand.</summary>
     public sealed record Obstructed : ReplicaInput
     {
         public static readonly Obstructed Instance = new();
@@ -36,13 +36,13 @@ public abstract record ReplicaInput
         public static readonly SnapshotSent Instance = new();
     }
 
-    /// <summary>The network took some bytes of the snapshot: the replica is alive though it says nothing.</summary>
+    /// <summary>Some bytes of the snapshot were sent, so the replica is alive although it is silent.</summary>
     public sealed record Progressed : ReplicaInput
     {
         public static readonly Progressed Instance = new();
     }
 
-    /// <summary>The replica sent something without a meaning of its own, for example the newline of one that is loading.</summary>
+    /// <summary>The replica sent a sign of life, for example the newline that it sends while loading.</summary>
     public sealed record Alive : ReplicaInput
     {
         public static readonly Alive Instance = new();
@@ -53,6 +53,6 @@ public abstract record ReplicaInput
 
     /// <summary>Time has passed.</summary>
     /// <param name="LagBytes">Bytes that are in the history but not yet taken by the network for this replica.</param>
-    /// <param name="IsOverrun">Its next bytes are no longer kept (<see cref="ReplicationCursor.IsOverrun"/>).</param>
+    /// <param name="IsOverrun">Whether the next bytes that the replica needs have been dropped (<see cref="ReplicationCursor.IsOverrun"/>).</param>
     public sealed record Tick(long LagBytes, bool IsOverrun) : ReplicaInput;
 }

@@ -4,14 +4,10 @@ namespace AkkaKv.Replication;
 /// A master's list of its attached replicas, in the order of their arrival: what INFO, ROLE, WAIT and min-replicas-to-write
 /// look at. `now` is monotonic milliseconds.
 /// </summary>
-/// <remarks>
-/// A replica whose host lost its power comes back on a new connection while the old one still seems to live, and is here twice until the old one times out. What it confirmed
-/// before it may have lost, so only the newer entry counts. Two replicas that seem to be at one address (behind a translation, with nothing announced) both count again as soon
-/// as the older has gone on confirming for <see cref="TwinAfterMs"/>.
-/// </remarks>
+/// <remarks>A replica whose host lost power reconnects while its old connection still looks alive, so it is listed twice until the old one times out. It may have lost writes that it confirmed earlier, so only the newer entry counts. Two replicas that appear at one address (behind NAT, with nothing announced) both count again once the older one has kept confirming for <see cref="TwinAfterMs"/>.</remarks>
 public sealed class ReplicaRoster
 {
-    /// <summary>For so long after a newer connection something that the older one sent may still be on its way.</summary>
+    /// <summary>How long data from an older connection may still arrive after a newer one was made.</summary>
     public const int TwinAfterMs = 3_000;
 
     private readonly List<Member> _members = [];
@@ -22,7 +18,7 @@ public sealed class ReplicaRoster
     /// <param name="number">A number of the host's choosing by which it is known here.</param>
     /// <param name="address">Its address: the one it announced, or the one it connects from.</param>
     /// <param name="port">The port on which it serves its own clients.</param>
-    /// <param name="now">Now.</param>
+    /// <param name="now">The current time.</param>
     public void Add(long number, string address, int port, long now)
     {
         foreach (var member in _members)
@@ -34,7 +30,7 @@ public sealed class ReplicaRoster
         _members.Add(new Member(number, address, port, now));
     }
 
-    /// <summary>Its link is closed.</summary>
+    /// <summary>Removes a replica whose link is closed.</summary>
     public bool Remove(long number) => _members.RemoveAll(member => member.Number == number) > 0;
 
     public void Change(long number, ReplicaState state, long now)
@@ -45,7 +41,7 @@ public sealed class ReplicaRoster
         member.AckedAt = now;
     }
 
-    /// <summary>It confirmed the stream up to <paramref name="offset"/>.</summary>
+    /// <summary>The replica has confirmed the stream up to <paramref name="offset"/>.</summary>
     public void Acknowledge(long number, long offset, long now)
     {
         if (Find(number) is not { } member)
@@ -56,7 +52,7 @@ public sealed class ReplicaRoster
             member.SupersededAt = null;
     }
 
-    /// <summary>Its disk has the stream up to <paramref name="offset"/>.</summary>
+    /// <summary>The replica has fsynced the stream up to <paramref name="offset"/>.</summary>
     public void AcknowledgeFsync(long number, long offset)
     {
         if (Find(number) is { } member)
@@ -89,10 +85,10 @@ public sealed class ReplicaRoster
         return count;
     }
 
-    /// <summary>Whether no online replica has yet to confirm <paramref name="offset"/>.</summary>
+    /// <summary>Whether all online replicas have confirmed <paramref name="offset"/>.</summary>
     public bool HaveAll(long offset) => _members.TrueForAll(member => !member.Counts || member.Offset >= offset);
 
-    /// <summary>How many online replicas were heard of within <paramref name="lagMaxSeconds"/> (min-replicas-max-lag).</summary>
+    /// <summary>How many online replicas have sent a confirmation within <paramref name="lagMaxSeconds"/> (min-replicas-max-lag).</summary>
     public int CountGood(int lagMaxSeconds, long now)
     {
         var count = 0;
@@ -109,7 +105,7 @@ public sealed class ReplicaRoster
     public IReadOnlyList<ReplicaView> Views(long now) =>
         [.. _members.Select(member => member.View(now))];
 
-    /// <summary>The replica of that address, in any case, and port, as INFO shows them, on its latest connection; null if there is none.</summary>
+    /// <summary>The latest connection of the replica with this address (case-insensitive) and port, as INFO shows them; null if there is none.</summary>
     public ReplicaView? Find(string address, long port) =>
         _members.FindLast(member => member.IsAt(address, port))?.View(0);
 
@@ -139,13 +135,10 @@ public sealed class ReplicaRoster
 
         public ReplicaState State { get; set; } = ReplicaState.WaitsForSnapshot;
 
-        /// <summary>
-        /// What it confirmed last; less than any offset before it confirmed anything. A snapshot that is still on its way confirms nothing,
-        /// not even the offset 0 of writes from before there was a backlog.
-        /// </summary>
+        /// <summary>The highest confirmed offset; -1 before the first confirmation. A replica that is still receiving its snapshot has confirmed nothing, not even offset 0, which covers the writes from before there was a backlog.</summary>
         public long Offset { get; set; } = -1;
 
-        /// <summary>What its disk has; less than any offset before it said so.</summary>
+        /// <summary>The highest offset that the replica has reported as fsynced; -1 before the first report.</summary>
         public long FsyncedOffset { get; set; } = -1;
 
         public long AckedAt { get; set; } = now;
@@ -153,7 +146,7 @@ public sealed class ReplicaRoster
         /// <summary>When a newer connection came from the same address; null if none did, or if both are alive.</summary>
         public long? SupersededAt { get; set; }
 
-        /// <summary>Whether what it confirmed can be relied on.</summary>
+        /// <summary>Whether the replica's confirmations can be relied on.</summary>
         public bool Counts => State == ReplicaState.Online && SupersededAt is null;
 
         public bool IsAt(string address, long port) => Port == port && Address.Equals(address, StringComparison.OrdinalIgnoreCase);
@@ -169,7 +162,7 @@ public sealed class ReplicaRoster
 /// <param name="Number">The host's number for it.</param>
 /// <param name="Address">Its address.</param>
 /// <param name="Port">The port on which it serves its own clients.</param>
-/// <param name="State">How far it is.</param>
+/// <param name="State">The state of its link.</param>
 /// <param name="Offset">The highest offset that it confirmed.</param>
 /// <param name="LagSeconds">Seconds since it last confirmed one.</param>
 public sealed record ReplicaView(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds);

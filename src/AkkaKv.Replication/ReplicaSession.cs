@@ -10,10 +10,7 @@ namespace AkkaKv.Replication;
 ///          └──Waits, Decided(full)── new ────────Decided(continue)───────────┘        any state may close
 /// </code>
 /// </summary>
-/// <remarks>
-/// After a snapshot with an end mark the stream starts only when the replica has confirmed it: the mark is found most simply, and by
-/// some replicas only, when nothing follows it. `now` is monotonic milliseconds.
-/// </remarks>
+/// <remarks>After a snapshot with an end mark, the stream starts only when the replica has confirmed the snapshot, because some replicas find the mark only if nothing follows it. `now` is monotonic milliseconds.</remarks>
 public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, ReplicaSettings settings)
 {
     private static readonly ReadOnlyMemory<byte> NewLine = "\n"u8.ToArray();
@@ -28,10 +25,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     private long _watchedAt;
     private long? _behindSince;
 
-    /// <summary>The rules, which another thread may replace at any time.</summary>
+    /// <summary>The settings, which another thread may replace at any time.</summary>
     public ReplicaSettings Settings { get; set; } = settings;
 
-    /// <summary>What the replica told about itself.</summary>
+    /// <summary>The options that the replica sent in its handshake.</summary>
     public ReplicaHandshake Handshake { get; } = handshake;
 
     public ReplicaState State { get; private set; } = ReplicaState.WaitsForSnapshot;
@@ -180,7 +177,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
             return;
         }
 
-        // Replicas of the time before PSYNC never confirm anything, so their silence means nothing.
+        // Replicas that use SYNC instead of PSYNC never confirm anything, so their silence means nothing.
         var mayBeSilent = isOldForm && State == ReplicaState.Online;
         if (!mayBeSilent && now - _aliveAt >= Settings.TimeoutMs)
             Close(State == ReplicaState.Online ? "timed out, streaming" : "timed out, full resynchronisation", false, outbox);

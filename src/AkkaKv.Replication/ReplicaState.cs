@@ -1,15 +1,15 @@
 namespace AkkaKv.Replication;
 
-/// <summary>How far a replica is, as its master sees it.</summary>
+/// <summary>The state of a replica's link, as its master sees it.</summary>
 public enum ReplicaState
 {
-    /// <summary>It waits for the snapshot of its full resynchronisation.</summary>
+    /// <summary>The replica waits for the snapshot of its full resynchronisation.</summary>
     WaitsForSnapshot,
 
     /// <summary>The snapshot is being sent.</summary>
     ReceivesSnapshot,
 
-    /// <summary>It gets, or is about to get, the stream.</summary>
+    /// <summary>The replica receives the stream, or is about to.</summary>
     Online,
 
     /// <summary>The link is closed or being closed.</summary>

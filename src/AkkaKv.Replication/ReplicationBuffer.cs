@@ -34,10 +34,10 @@ public sealed class ReplicationBuffer
     private int _overrunCount;
     private long _sizeMax = DefaultSizeMax;
 
-    /// <summary>How many blocks from the head on a reader that was cut off can still reach.</summary>
+    /// <summary>The number of blocks, from the head on, that a cut-off reader can still reach.</summary>
     private int _reachableCount;
 
-    /// <summary>The history to keep at least, in bytes (repl-backlog-size). Taking it down frees memory at once.</summary>
+    /// <summary>The minimum history to keep, in bytes (repl-backlog-size). Lowering it frees memory at once.</summary>
     public long SizeMax
     {
         get => _sizeMax;
@@ -48,7 +48,7 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>False while no history is kept; the offset then stands still.</summary>
+    /// <summary>False while no history is kept. The offset then does not advance.</summary>
     public bool IsActive => _tail is not null;
 
     /// <summary>The offset of the last byte of the stream (master_repl_offset).</summary>
@@ -133,7 +133,7 @@ public sealed class ReplicationBuffer
         return cursor;
     }
 
-    /// <summary>Ends a cursor. Only when its reader touches it no more: its blocks may be written over at once.</summary>
+    /// <summary>Releases a cursor. Its reader must have stopped using it, because its blocks may be overwritten at once.</summary>
     public void Release(ReplicationCursor cursor)
     {
         if (_cursors.Remove(cursor))
@@ -158,10 +158,7 @@ public sealed class ReplicationBuffer
         Trim();
     }
 
-    /// <summary>
-    /// Drops history beyond <see cref="SizeMax"/>. New history does so by itself; who calls this now and then has it also happen where a reader held
-    /// history while it was written, and nothing has been written since.
-    /// </summary>
+    /// <summary>Drops history beyond <see cref="SizeMax"/>. Appending does this automatically. Call it periodically to also free history that a reader was holding during the last append.</summary>
     public void Trim()
     {
         while (_head is not null && _head != _tail && HistoryLength - _head.Length >= _sizeMax)
@@ -203,8 +200,7 @@ public sealed class ReplicationBuffer
         _head = block.Next;
         _blockCount--;
 
-        // A reader that was cut off may not have noticed and still be sending from this block or walking from it to the next ones:
-        // until it has let go, the blocks that it can reach are left alone instead of being written over.
+        // A cut-off reader may not have noticed yet, and may still be sending from this block or walking to the next ones. The blocks that it can reach are not reused until it is released.
         if (_reachableCount > 0)
         {
             _reachableCount--;

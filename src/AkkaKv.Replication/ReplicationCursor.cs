@@ -1,9 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// One replica's place in a <see cref="ReplicationBuffer"/>. Read by one thread at a time, which may be another than the writer's; the
-/// bytes it has peeked at stay as they are until it advances over them.
-/// </summary>
+/// <summary>One reader's position in a <see cref="ReplicationBuffer"/>. Used by one thread at a time, which may differ from the writer's. Peeked bytes stay unchanged until the cursor advances over them.</summary>
 public sealed class ReplicationCursor
 {
     private ReplicationBlock _block;
@@ -12,7 +9,7 @@ public sealed class ReplicationCursor
     private long _heldStart;
     private bool _isReleased;
 
-    /// <summary>The newest block at the time when it was cut off. Later ones are reused without regard to this reader.</summary>
+    /// <summary>The newest block when the cursor was cut off. Later blocks are reused without regard to this reader.</summary>
     private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
@@ -24,13 +21,13 @@ public sealed class ReplicationCursor
         LagMax = lagMax;
     }
 
-    /// <summary>The offset of the last byte that was advanced over. Any thread may ask.</summary>
+    /// <summary>The offset of the last byte consumed. Safe from any thread.</summary>
     public long Offset => Volatile.Read(ref _offset);
 
-    /// <summary>Bytes that it may be behind, 0 for no limit. Belongs to the writer's thread.</summary>
+    /// <summary>The maximum lag in bytes, 0 for no limit. Belongs to the writer's thread.</summary>
     public long LagMax { get; set; }
 
-    /// <summary>True once it was behind by more than its limit: what it needs next is no longer kept, the link must be closed.</summary>
+    /// <summary>True once the cursor has been cut off, for example for exceeding its lag limit. Its next bytes are no longer kept, so the link must be closed.</summary>
     public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
     /// <summary>Blocks from this start on must not be written over: the reader may be looking at them.</summary>
@@ -45,7 +42,7 @@ public sealed class ReplicationCursor
         return last.End - _offset;
     }
 
-    /// <summary>The next bytes that lie together, none when everything was read.</summary>
+    /// <summary>The next contiguous bytes; empty when everything has been read.</summary>
     public ReadOnlyMemory<byte> Peek()
     {
         MoveToUnread();
@@ -89,10 +86,10 @@ public sealed class ReplicationCursor
         MoveToUnread();
     }
 
-    /// <summary>Goes to the place of another cursor of the same buffer, which may be behind this one: what that one still holds is there.</summary>
+    /// <summary>Moves to the position of another cursor of the same buffer. That position may be earlier, because the other cursor still retains its blocks.</summary>
     public void GoTo(ReplicationCursor other)
     {
-        // What the other holds stays while this one moves, so nothing between the two is written over.
+        // The other cursor's blocks stay retained during the move, so nothing between the two positions is overwritten.
         Volatile.Write(ref _heldStart, Math.Min(_heldStart, other._heldStart));
         (_block, _inBlock) = (other._block, other._inBlock);
         Volatile.Write(ref _offset, other._offset);
@@ -103,12 +100,12 @@ public sealed class ReplicationCursor
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
 
-    /// <summary>The link is read first: a reader that sees a block that was added after the cut also sees the cut.</summary>
+    /// <summary>Read Next first: a reader that sees a block added after the cut-off then also sees the cut-off.</summary>
     private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()
     {
-        // The link is read before the length: a block that has a successor has its final length.
+        // Read Next before the length: a block that has a successor has its final length.
         while (After(_block) is { } next && _inBlock == _block.Length)
         {
             _block = next;

@@ -4,16 +4,13 @@ namespace AkkaKv.Replication;
 /// Which history this node has: its id and offset, the id it had before its last promotion with the offset up to which that id is
 /// still true, and the bytes kept for partial resynchronisation. Decides what a PSYNC gets.
 /// </summary>
-/// <remarks>
-/// The rules are Redis's (PSYNC version 2). A node's id changes when its history stops being the one that others know: at a promotion
-/// (others may still continue up to the second offset), when it starts or drops its backlog as a master (nobody may).
-/// </remarks>
+/// <remarks>The rules are Redis's (PSYNC version 2). A node's id changes when its history diverges from the one that other nodes know. After a promotion, replicas may still resync partially up to the second offset. After a master has started or dropped its backlog, none may.</remarks>
 public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId id)
 {
     /// <summary>What <see cref="SecondOffset"/> is while there is no second id.</summary>
     public const long NoSecondOffset = -1;
 
-    /// <summary>True while nobody was told the id, which this node has chosen for itself.</summary>
+    /// <summary>True while this node has generated the id itself and has not sent it to any replica.</summary>
     private bool _isIdSecret = true;
 
     /// <summary>The stream in memory. Its end is the offset of this history.</summary>
@@ -31,10 +28,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>master_repl_offset: on a master the bytes produced, on a replica the bytes applied.</summary>
     public long Offset => Buffer.EndOffset;
 
-    /// <summary>
-    /// What a replica gets that has <paramref name="offset"/> bytes of history <paramref name="history"/> (it asks PSYNC with that
-    /// id and offset + 1).
-    /// </summary>
+    /// <summary>Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has that id and offset + 1).</summary>
     public SyncDecision Decide(ReplicationId history, long offset)
     {
         if (history.IsNone)
@@ -47,7 +41,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         return Buffer.Covers(offset) ? SyncDecision.Continue(offset) : SyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
-    /// <summary>Somebody is told the id and follows this history.</summary>
+    /// <summary>Records that another node has received the id and follows this history.</summary>
     public void Tell() => _isIdSecret = false;
 
     /// <summary>
@@ -62,17 +56,14 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(Offset);
     }
 
-    /// <summary>Stops keeping history on a master that had no replica for repl-backlog-ttl. Under a new id, so that nobody continues over the gap.</summary>
+    /// <summary>Drops the backlog of a master that has had no replica for repl-backlog-ttl. The id changes, so that no replica resyncs partially across the gap.</summary>
     public void StopBacklog(ReplicationId fresh)
     {
         Rename(fresh);
         Buffer.Stop(Offset);
     }
 
-    /// <summary>
-    /// This replica becomes a master: it goes on under a new id, and those who have the old one may continue up to here. The same
-    /// when a master takes a new id without a break in its history.
-    /// </summary>
+    /// <summary>Continues the history under a new id, as when a replica is promoted. Replicas with the old id may resync partially up to the current offset. Also used when a master takes a new id without a break in its history.</summary>
     public void Promote(ReplicationId fresh)
     {
         SecondId = Id;
@@ -81,11 +72,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         _isIdSecret = true;
     }
 
-    /// <summary>
-    /// This node follows a master from now on: it keeps history for the day when it is promoted. Id and offset stay what it will ask to continue from,
-    /// with one exception: a promotion that nobody has seen and that has produced nothing is taken back. So a master that crashed, comes back with what its file had
-    /// and is then made a replica continues, because what it has is the beginning of what its successor has.
-    /// </summary>
+    /// <summary>Prepares to follow a master, and keeps a backlog for a later promotion. The id and offset stay as the position to resync from, with one exception: a promotion that no other node has seen and that has written nothing is undone. So a crashed master that restarts from its file and becomes a replica can resync partially, because its log is a prefix of its successor's.</summary>
     public void Follow()
     {
         if (_isIdSecret && !SecondId.IsNone && Offset + 1 == SecondOffset)
@@ -101,10 +88,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(offset);
     }
 
-    /// <summary>
-    /// The master let this replica continue, under <paramref name="masterId"/>. True if that is another id than before: the
-    /// replicas of this one must then be disconnected, so that they learn it.
-    /// </summary>
+    /// <summary>The master has accepted a partial resynchronisation under <paramref name="masterId"/>. Returns true if the id has changed: this node's replicas must then be disconnected, so that they learn it.</summary>
     public bool AdoptContinue(ReplicationId masterId)
     {
         Follow();
@@ -115,14 +99,14 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         return true;
     }
 
-    /// <summary>Takes over what a file remembers of an earlier life of this node: partial resynchronisation may go on from there.</summary>
+    /// <summary>Restores the id and offset saved in a data file, from which a partial resynchronisation may start.</summary>
     public void Restore(ReplicationId remembered, long offset)
     {
         Rename(remembered);
         Buffer.Stop(offset);
     }
 
-    /// <summary>What this node has is nobody's history any more: nobody continues from before, and it continues with nobody.</summary>
+    /// <summary>Begins an unrelated history. No partial resynchronisation is possible with earlier data, in either direction.</summary>
     public void StartAnew(ReplicationId fresh)
     {
         Rename(fresh);

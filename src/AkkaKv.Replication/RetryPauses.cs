@@ -1,12 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// How long a replica waits before it asks its master again: longer with every failure, and much longer when full resynchronisations have been in vain, because each costs
-/// the master a walk through all its data. Replicas that failed together come back apart from each other.
-/// </summary>
+/// <summary>The backoff before a replica reconnects to its master. It grows with every failure, and much more after wasted full resynchronisations, because each costs the master a scan of all its data. Jitter spreads out replicas that failed together.</summary>
 internal sealed class RetryPauses(long firstMs)
 {
-    /// <summary>A full resynchronisation was worth it if the stream behind it flowed for so long.</summary>
+    /// <summary>A full resynchronisation counts as successful if the stream after it ran for at least this time.</summary>
     private const long SteadyMs = 10_000;
 
     private const long LongestMs = 10_000;
@@ -21,21 +18,21 @@ internal sealed class RetryPauses(long firstMs)
     private bool _isFull;
     private int _early;
 
-    /// <summary>The master sends everything.</summary>
+    /// <summary>A full resynchronisation begins.</summary>
     public void BeginFullSync()
     {
         _isFull = true;
         _fullSyncsInVain++;
     }
 
-    /// <summary>The master lets the replica continue.</summary>
+    /// <summary>The master has accepted a partial resynchronisation.</summary>
     public void Continue()
     {
         _isFull = false;
         _fullSyncsInVain = 0;
     }
 
-    /// <summary>The stream flows.</summary>
+    /// <summary>The stream has begun, which resets the backoff.</summary>
     public void BeginStream(UpstreamSettings settings) => (_nextMs, _early) = (settings.RetryMinMs, 0);
 
     /// <summary>The stream has ended.</summary>
@@ -45,7 +42,7 @@ internal sealed class RetryPauses(long firstMs)
             _fullSyncsInVain = 0;
     }
 
-    /// <summary>The pause after an attempt that came a moment too early: a new master must first make sure that it has everything.</summary>
+    /// <summary>The short pause after an attempt that came before a new master had proved that it has every acknowledged write.</summary>
     public long NextSoon(UpstreamSettings settings) =>
         _early < EarlyMax ? EarlyFirstMs << _early++ : Next(settings);
 

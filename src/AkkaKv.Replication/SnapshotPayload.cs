@@ -47,7 +47,7 @@ public sealed class SnapshotPayload
         var heldBefore = _heldLength;
         if (heldBefore > 0)
         {
-            // Rare: the last piece ended like the mark begins. Decide over a copy of both pieces.
+            // Rare: the previous piece ended with a prefix of the mark. Search a copy of both pieces.
             byte[] joined = [.. _held.AsSpan(0, heldBefore), .. bytes.Span];
             bytes = joined;
             _heldLength = 0;

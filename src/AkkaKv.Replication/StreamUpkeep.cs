@@ -6,7 +6,7 @@ public enum UpkeepEffect
     /// <summary>Append PING to the stream, so that replicas see that the link lives.</summary>
     AppendPing,
 
-    /// <summary>Drop the history that nobody came back for (<see cref="ReplicationHistory.StopBacklog"/>).</summary>
+    /// <summary>Drop the backlog, because no replica has reconnected in time (<see cref="ReplicationHistory.StopBacklog"/>).</summary>
     StopBacklog,
 }
 
@@ -28,8 +28,8 @@ public sealed class StreamUpkeep(long pingPeriodMs = 10_000, long backlogTtlMs =
     public long BacklogTtlMs { get; set; } = backlogTtlMs;
 
     /// <summary>Call about once a second.</summary>
-    /// <param name="now">Now.</param>
-    /// <param name="isMaster">A replica passes its master's stream on and has no such duties; its backlog is for the day of its promotion.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="isMaster">Whether this node is a master. A replica only forwards its master's stream, and keeps its backlog for a later promotion.</param>
     /// <param name="replicaCount">How many replicas are attached.</param>
     /// <param name="hasBacklog">Whether history is kept.</param>
     /// <param name="outbox">Where the effects go.</param>

@@ -1,28 +1,28 @@
 namespace AkkaKv.Replication;
 
-/// <summary>Why a replica cannot continue where it stopped.</summary>
+/// <summary>Why a replica needs a full resynchronisation.</summary>
 public enum FullSyncReason
 {
-    /// <summary>It asked for a full resynchronisation (PSYNC ? -1, SYNC).</summary>
+    /// <summary>The replica asked for a full resynchronisation (PSYNC ? -1, SYNC).</summary>
     NothingInCommon,
 
-    /// <summary>It has the data of another history.</summary>
+    /// <summary>The replica has another replication id.</summary>
     OtherHistory,
 
-    /// <summary>It has the history from before the promotion, but more of it than the promoted node had.</summary>
+    /// <summary>The replica has the history from before the promotion, but more of it than the promoted node had.</summary>
     BeyondSecondOffset,
 
-    /// <summary>The bytes it needs are no longer, or not yet, in the backlog.</summary>
+    /// <summary>The bytes that the replica needs are no longer, or not yet, in the backlog.</summary>
     OutsideBacklog,
 
-    /// <summary>Its data are hashed by another seed: clients' cursors would mean something else there.</summary>
+    /// <summary>The replica has another hash seed, so clients' SCAN cursors would not be valid there.</summary>
     OtherHashSeed,
 
-    /// <summary>The bytes it needs hold a command that it does not understand.</summary>
+    /// <summary>The bytes that the replica needs hold a command that it does not understand.</summary>
     UnknownCommandInBacklog,
 }
 
-/// <summary>The answer to a PSYNC: continue after an offset, or everything anew.</summary>
+/// <summary>The answer to a PSYNC: a partial resynchronisation from an offset, or a full one.</summary>
 public readonly record struct SyncDecision
 {
     private SyncDecision(bool isContinue, long offset, FullSyncReason reason) =>
@@ -31,10 +31,10 @@ public readonly record struct SyncDecision
     /// <summary>True for a partial resynchronisation.</summary>
     public bool IsContinue { get; }
 
-    /// <summary>The last offset that the replica has. Meaningful when it may continue.</summary>
+    /// <summary>The last offset that the replica has. Valid only for a partial resynchronisation.</summary>
     public long Offset { get; }
 
-    /// <summary>Why not. Meaningful when it may not continue.</summary>
+    /// <summary>Why a full resynchronisation is needed. Valid only for a full one.</summary>
     public FullSyncReason Reason { get; }
 
     public static SyncDecision Continue(long offset) => new(true, offset, default);

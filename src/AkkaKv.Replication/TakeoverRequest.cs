@@ -1,14 +1,14 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What a node asks of the one that it begins to follow.</summary>
+/// <summary>Whether a node asks the node that it begins to follow to take over as the master.</summary>
 public enum TakeoverRequest
 {
-    /// <summary>To go on as the master that it is.</summary>
+    /// <summary>No takeover: the other node is already the master.</summary>
     None,
 
-    /// <summary>To take over, if it has the whole stream.</summary>
+    /// <summary>The other node takes over only if it has the whole stream.</summary>
     WithEverything,
 
-    /// <summary>To take over with what it has (FAILOVER … FORCE).</summary>
+    /// <summary>The other node takes over even if it has not caught up (FAILOVER … FORCE).</summary>
     WithWhatItHas,
 }

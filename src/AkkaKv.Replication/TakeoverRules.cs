@@ -1,18 +1,15 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// When a replica takes the role that its master gives it (PSYNC … FAILOVER). Redis's replica takes it whatever data it has; ours looks, if the master is one of ours and
-/// was not told to use force. What a replica has confirmed it may have lost since, by a restart from an older file.
-/// </summary>
+/// <summary>Decides whether a replica accepts the role that its master hands over (PSYNC … FAILOVER). A Redis replica accepts whatever data it has. Ours checks its offset if the master is an AkkaKv node and FORCE was not given, because a restart from an older file may have lost writes that it had confirmed.</summary>
 public static class TakeoverRules
 {
-    /// <summary>Why it does not, as the answer to the master; null if it does.</summary>
+    /// <summary>The error to send the master if the replica refuses; null if it takes over.</summary>
     /// <param name="isMaster">Whether this node is a master.</param>
-    /// <param name="wasInStep">Whether the stream has flowed since this node follows its master.</param>
-    /// <param name="history">What this node has.</param>
-    /// <param name="asked">The history that the master names.</param>
-    /// <param name="offset">How much of it the master has.</param>
-    /// <param name="asking">What the master told about itself.</param>
+    /// <param name="wasInStep">Whether the link has been up at any time since this node began to follow its master.</param>
+    /// <param name="history">This node's replication history.</param>
+    /// <param name="asked">The master's replication id.</param>
+    /// <param name="offset">The master's offset.</param>
+    /// <param name="asking">The master's handshake.</param>
     public static string? Refusal(bool isMaster, bool wasInStep, ReplicationHistory history, ReplicationId asked, long offset, ReplicaHandshake asking)
     {
         if (isMaster)
@@ -21,7 +18,7 @@ public static class TakeoverRules
             return "ERR PSYNC FAILOVER replid must match my replid.";
         if (!wasInStep)
             return "ERR PSYNC FAILOVER refused: this replica has not been in step with its master since it follows it.";
-        // A member of a quorum loses nothing by order either: its data would be replaced by those of a node that lacks some of them.
+        // With a quorum even FORCE must not lose writes: the master's data would be replaced by those of a node that lacks some of them.
         return (asking.GivesRoleOnlyWithEverything || asking.Member is not null) && offset > history.Offset
             ? $"ERR PSYNC FAILOVER refused: this replica lacks {offset - history.Offset} bytes of the stream."
             : null;

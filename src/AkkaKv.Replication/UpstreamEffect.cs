@@ -7,7 +7,7 @@ public abstract record UpstreamEffect
     {
     }
 
-    /// <summary>Say <see cref="UpstreamInput.Position"/> as soon as everything that was received is applied.</summary>
+    /// <summary>Report <see cref="UpstreamInput.Position"/> as soon as all received commands are applied.</summary>
     public sealed record AskPosition : UpstreamEffect
     {
         public static readonly AskPosition Instance = new();
@@ -30,40 +30,40 @@ public abstract record UpstreamEffect
     /// <param name="Offset">Its offset at the moment of the snapshot.</param>
     public sealed record BeginLoad(ReplicationId Id, long Offset) : UpstreamEffect
     {
-        /// <summary>The epoch of a master that leads a shard with a quorum: its data have everything that a client was told of. Else 0.</summary>
+        /// <summary>The epoch of a master that leads a quorum, whose data include every acknowledged write; otherwise 0.</summary>
         public long MasterEpoch { get; init; }
     }
 
     /// <summary>The next bytes of the snapshot. Valid until the buffer given to <see cref="UpstreamLink.Receive"/> is reused.</summary>
     public sealed record Load(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
-    /// <summary>The snapshot is complete: take it over and say <see cref="UpstreamInput.LoadCompleted"/> or <see cref="UpstreamInput.LoadFailed"/>.</summary>
+    /// <summary>The snapshot is complete: adopt it and report <see cref="UpstreamInput.LoadCompleted"/> or <see cref="UpstreamInput.LoadFailed"/>.</summary>
     public sealed record EndLoad : UpstreamEffect
     {
         public static readonly EndLoad Instance = new();
     }
 
-    /// <summary>Throw away what was loaded of the snapshot.</summary>
+    /// <summary>Discard the partly loaded snapshot.</summary>
     public sealed record AbandonLoad : UpstreamEffect
     {
         public static readonly AbandonLoad Instance = new();
     }
 
-    /// <summary>The master lets this node continue, its history having this id now (none: the id did not change).</summary>
+    /// <summary>The master has accepted a partial resynchronisation under this replication id (none: the id did not change).</summary>
     public sealed record Continue(ReplicationId Id) : UpstreamEffect;
 
     /// <summary>The node that was asked to take over has done so, or refuses; it is not asked again.</summary>
     public sealed record FailoverAnswered(bool Accepted) : UpstreamEffect;
 
-    /// <summary>The stream flows: bytes that <see cref="UpstreamLink.Receive"/> leaves are commands.</summary>
+    /// <summary>The stream has begun: bytes that <see cref="UpstreamLink.Receive"/> does not consume are commands.</summary>
     public sealed record LinkUp : UpstreamEffect
     {
         public static readonly LinkUp Instance = new();
     }
 
-    /// <summary>The stream has stopped. What is left of an incomplete command or transaction is to be forgotten: it will come again.</summary>
+    /// <summary>The stream has stopped. Discard any incomplete command or transaction; the master sends it again.</summary>
     public sealed record LinkDown(string Reason) : UpstreamEffect;
 
-    /// <summary>Worth a line in the log.</summary>
+    /// <summary>Log this message.</summary>
     public sealed record Announce(string Text, bool IsWarning = false) : UpstreamEffect;
 }

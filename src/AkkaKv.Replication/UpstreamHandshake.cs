@@ -8,9 +8,7 @@ namespace AkkaKv.Replication;
 /// <summary>The requests of a replica to its master, and the order in which their answers come.</summary>
 internal sealed class UpstreamHandshake(UpstreamSettings settings)
 {
-    /// <summary>
-    /// The Valkey whose RDB we read (format 80). Without it Valkey writes format 11, and gives the snapshot up at the first hash field that expires. Other masters answer with an error.
-    /// </summary>
+    /// <summary>The Valkey version to announce, whose RDB format (80) we read. Without it Valkey writes format 11, and aborts the snapshot at the first hash field that expires. Other masters answer with an error.</summary>
     private const string ValkeyVersion = "9.0.0";
 
     private readonly Queue<string> _awaited = new();
@@ -27,8 +25,8 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     /// <summary>True when every answer has come.</summary>
     public bool IsComplete => _awaited.Count == 0;
 
-    /// <summary>Authentication and everything that the master should know, in one piece.</summary>
-    /// <param name="member">What the node says of itself as a member of a quorum; null: it is none.</param>
+    /// <summary>Builds the AUTH and REPLCONF requests as one pipeline.</summary>
+    /// <param name="member">The node's state as a quorum member; null if it is not one.</param>
     public ReadOnlyMemory<byte> Introduce(QuorumStatement? member)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -63,7 +61,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return request == "AUTH" && line.StartsWith('-') && --_loginsNotRefused == 0 ? $"Unable to AUTH to MASTER: {line}" : null;
     }
 
-    /// <summary>The request to continue after <paramref name="offset"/>, or for everything if nothing is known; to take over, too, with a failover.</summary>
+    /// <summary>Builds the PSYNC that resumes after <paramref name="offset"/>, or asks for a full resynchronisation if there is no id. With a failover it also asks the other node to take over.</summary>
     public static ReadOnlyMemory<byte> Psync(ReplicationId id, long offset, bool isFailover)
     {
         if (isFailover)
@@ -71,7 +69,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return id.IsNone ? Encode("PSYNC", "?", "-1") : Encode("PSYNC", id.ToString(), $"{offset + 1}");
     }
 
-    /// <summary>Everything up to <paramref name="offset"/> is applied, and everything up to <paramref name="fsyncedOffset"/> is on the disk; null: there is no append-only file.</summary>
+    /// <summary>Builds the REPLCONF ACK for the applied <paramref name="offset"/>, with the <paramref name="fsyncedOffset"/> if there is an append-only file.</summary>
     public ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
     {
         _ack.ResetWrittenCount();
@@ -88,7 +86,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return _ack.WrittenSpan.ToArray();
     }
 
-    /// <summary>Why the answer to PING forbids going on, or null. A demand for a password is no obstacle yet, it is about to come.</summary>
+    /// <summary>The error if the reply to PING ends the handshake, or null. A demand for a password is accepted, because AUTH comes next.</summary>
     public static string? RefusesPing(string line)
     {
         var isFine = line.StartsWith('+')

@@ -13,7 +13,7 @@ public abstract record UpstreamInput
         public static readonly Start Instance = new();
     }
 
-    /// <summary>Follow it no more.</summary>
+    /// <summary>Stop following the master.</summary>
     public sealed record Stop : UpstreamInput
     {
         public static readonly Stop Instance = new();
@@ -25,7 +25,7 @@ public abstract record UpstreamInput
     /// </summary>
     public sealed record Position(ReplicationId Id, long Offset) : UpstreamInput
     {
-        /// <summary>What the node says of itself as a member of a quorum; null: it is none.</summary>
+        /// <summary>The node's state as a quorum member; null if it is not one.</summary>
         public QuorumStatement? Member { get; init; }
     }
 
@@ -44,7 +44,7 @@ public abstract record UpstreamInput
         public static readonly LoadCompleted Instance = new();
     }
 
-    /// <summary>The snapshot cannot be loaded; this node's data are what they were.</summary>
+    /// <summary>The snapshot cannot be loaded. This node's data are unchanged.</summary>
     /// <param name="Reason">What is wrong.</param>
     /// <param name="IsUnsupported">It holds a type that does not exist here, so the next one will fail as well.</param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
@@ -61,7 +61,7 @@ public abstract record UpstreamInput
     /// <summary>The stream contained REPLCONF GETACK after this offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
 
-    /// <summary>What keeps the link from being made may have changed: the next attempt begins at once, in the place of one that the master has not let in yet.</summary>
+    /// <summary>A setting that made the link fail may have changed. The next attempt begins at once, and replaces one whose handshake is not complete.</summary>
     public sealed record TryAgain : UpstreamInput
     {
         public static readonly TryAgain Instance = new();

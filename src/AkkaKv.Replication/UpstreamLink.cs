@@ -4,8 +4,8 @@ using System.Text;
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// The replica's side of the link to its master: finds out where to continue, connects, introduces itself, asks PSYNC, takes a
-/// snapshot if it must, then leaves the stream to the host and confirms what is applied. After any failure it begins again.
+/// The replica's side of the link to its master: gets the position to resync from, connects, sends the handshake and PSYNC, receives a
+/// snapshot if needed, then passes the stream to the host and confirms the applied offset. After any failure it begins again.
 /// <code>
 ///   Stopped ─Start─► Waiting ─► Connecting ─► AwaitsPong ─► AwaitsAnswers ─► AwaitsSync ──+CONTINUE──────────────► Streaming
 ///                       ▲                                                        │                                    ▲
@@ -36,18 +36,18 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private long _appliedOffset;
     private long? _downSince;
 
-    /// <summary>The rules of the link. Where it leads and how it introduces itself is asked for the next attempt, times at once.</summary>
+    /// <summary>The link's settings. A new address or handshake option applies from the next attempt; timeouts and intervals apply at once.</summary>
     public UpstreamSettings Settings { get; set; } = settings;
 
     public UpstreamState State { get; private set; }
 
-    /// <summary>The master answers its clients only when it hears that this node has what they wrote: each piece of the stream is confirmed when it is applied.</summary>
+    /// <summary>Whether each piece of the stream is confirmed as soon as it is applied, because the master's clients wait for the confirmation.</summary>
     public bool ConfirmsAtOnce { get; set; }
 
-    /// <summary>The host may lose what is behind this offset, so it is not confirmed.</summary>
+    /// <summary>The highest offset to confirm. The node could still lose the writes after it.</summary>
     public long KeptOffset { get; set; } = long.MaxValue;
 
-    /// <summary>The offset up to which the host's disk has everything, which is told with every confirmation; null: it has no append-only file.</summary>
+    /// <summary>The fsynced offset, which is sent with every confirmation; null without an append-only file.</summary>
     public long? FsyncedOffset { get; set; }
 
     /// <summary>When <see cref="Step"/> wants a <see cref="UpstreamInput.Tick"/> at the latest.</summary>
@@ -243,15 +243,12 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
         else
         {
-            // -NOMASTERLINK and -LOADING pass; so may any other error. The next attempt will see.
+            // -NOMASTERLINK and -LOADING are temporary, and any other error may be too, so retry.
             Fail(now, $"Unexpected reply to PSYNC from master: {line}", outbox, isEarly: line.AsSpan(1).SequenceEqual(QuorumLeadership.NotYet));
         }
     }
 
-    /// <summary>
-    /// A target that has taken over answers as any master. One that did so when its answer was lost refuses the repeated request, because it is a
-    /// master now: to take the role back then, as Redis does, would make two.
-    /// </summary>
+    /// <summary>A target that has taken over answers like any master. If that answer was lost, it refuses the repeated request because it is a master now. Taking the role back then, as Redis does, would leave two masters.</summary>
     private void AnswerFailover(string line, List<UpstreamEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
@@ -316,7 +313,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _pauses.BeginStream(Settings);
         outbox.Add(UpstreamEffect.LinkUp.Instance);
 
-        // At once: a master that streamed the snapshot begins with the commands only after it.
+        // Confirm at once: a master that streamed the snapshot sends commands only after this confirmation.
         Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
     }
 

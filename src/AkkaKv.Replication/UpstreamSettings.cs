@@ -10,11 +10,11 @@ namespace AkkaKv.Replication;
 /// <param name="SourceAddress">bind-source-addr; empty for the system's choice.</param>
 /// <param name="User">masteruser; empty for the default user.</param>
 /// <param name="Password">masterauth; empty for none.</param>
-/// <param name="TimeoutMs">repl-timeout: a master that says nothing for so long, in any state, is taken for dead.</param>
+/// <param name="TimeoutMs">repl-timeout: a master that is silent for this time, in any state, is considered dead.</param>
 /// <param name="RetryMinMs">Pause before the first new attempt after a failure; doubles with each.</param>
 /// <param name="RetryMaxMs">Longest pause between attempts. Redis's fixed pause is one second.</param>
-/// <param name="RetrySpread">All pauses are longer by this part of themselves, 0 to 1: drawn by each replica, so that those of one master do not come back together.</param>
-/// <param name="Takeover">Whether the other is asked to take over (PSYNC … FAILOVER), until it has answered once.</param>
+/// <param name="RetrySpread">Jitter: the fraction, 0 to 1, by which all pauses are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.</param>
+/// <param name="Takeover">Whether the other node is asked to take over (PSYNC … FAILOVER), until it has answered once.</param>
 /// <param name="AckPeriodMs">How often the applied offset is confirmed without being asked.</param>
 public sealed record UpstreamSettings(
     string Host,
@@ -31,21 +31,21 @@ public sealed record UpstreamSettings(
     TakeoverRequest Takeover = TakeoverRequest.None,
     long AckPeriodMs = 1_000)
 {
-    /// <summary>The <see cref="HashSeedMark"/> of this node's data; empty: they may be continued whatever the master's is.</summary>
+    /// <summary>The <see cref="HashSeedMark"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.</summary>
     public string HashSeedMark { get; init; } = "";
 
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>
     public string ShardName { get; init; } = "";
 
-    /// <summary>What this node says about its cluster, so that a master of another one refuses it; empty: nothing.</summary>
+    /// <summary>The cluster id that this node reports, so that a master of another cluster refuses it; empty for none.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>The password for a master that refuses <see cref="Password"/>; empty for none.</summary>
     public string PreviousPassword { get; init; } = "";
 
-    /// <summary>The same with another login.</summary>
+    /// <summary>A copy of the settings with another login.</summary>
     public UpstreamSettings With(Credentials login) => this with { User = login.User, Password = login.Passwords.Current, PreviousPassword = login.Passwords.Previous };
 
-    /// <summary>Everything but the password.</summary>
+    /// <summary>The master's address. Overridden so that the password is never printed.</summary>
     public override string ToString() => $"{Host}:{Port}";
 }

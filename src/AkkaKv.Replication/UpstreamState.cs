@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>How far a replica is with its master.</summary>
+/// <summary>The state of a replica's link to its master.</summary>
 public enum UpstreamState
 {
     /// <summary>No link is wanted.</summary>

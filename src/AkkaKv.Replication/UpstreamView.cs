@@ -3,7 +3,7 @@ namespace AkkaKv.Replication;
 /// <summary>The link to the master at some moment, with the instants from which INFO's "seconds ago" are counted (monotonic milliseconds).</summary>
 /// <param name="Host">master_host.</param>
 /// <param name="Port">master_port.</param>
-/// <param name="State">How far the link is.</param>
+/// <param name="State">The state of the link.</param>
 /// <param name="LastIoAt">When something last came from the master; null without a connection.</param>
 /// <param name="DownSince">When the stream stopped; null while it flows and if it never did.</param>
 /// <param name="Sync">The running full resynchronisation, if there is one.</param>

@@ -7,19 +7,19 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     private long _fsynced = -1;
     private long _fsyncAwaited = -1;
 
-    /// <summary>Whether the master has asked for a confirmation while the disk did not have everything yet.</summary>
+    /// <summary>Whether the master has asked for a confirmation of an offset that is not fsynced yet.</summary>
     public bool AwaitsFsync => _fsyncAwaited >= 0;
 
-    /// <summary>Up to where the node's own disk has the stream; null: it has no append-only file. Any thread may ask.</summary>
+    /// <summary>The replication offset up to which this node has fsynced the stream; null without an append-only file. Safe from any thread.</summary>
     public long? Fsynced => Volatile.Read(ref _fsynced) is var offset and >= 0 ? offset : null;
 
-    /// <summary>Up to here the master may be told that this node has the stream; all that was applied, where there is no append-only file; -1: nothing. Any thread may ask.</summary>
+    /// <summary>The highest offset that this node may confirm to its master: unlimited without an append-only file, -1 if it may confirm nothing. Safe from any thread.</summary>
     public long Kept => quorum.MayConfirm ? Volatile.Read(ref _kept) : -1;
 
-    /// <summary>Whether the master's clients wait for this node's confirmations. Any thread may ask.</summary>
+    /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
 
-    /// <summary>With a quorum: the append-only file has the stream up to here; null: there is none. Returns whether the offset has changed.</summary>
+    /// <summary>With a quorum, sets the offset up to which the append-only file has the stream; null without such a file. Returns whether the offset has changed.</summary>
     public bool SetKept(long? offset)
     {
         var kept = offset ?? long.MaxValue;
@@ -29,7 +29,7 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>The disk has the stream up to here; null: there is no append-only file. Returns whether the master's wait for an fsync has ended.</summary>
+    /// <summary>Sets the fsynced offset; null without an append-only file. Returns whether this ends the master's wait for an fsync.</summary>
     public bool SetFsynced(long? offset)
     {
         Volatile.Write(ref _fsynced, offset ?? -1);
@@ -39,7 +39,7 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>A snapshot has replaced the data, and the disk has nothing of it. The link may confirm it before the turn ends and <see cref="SetFsynced"/> says so.</summary>
+    /// <summary>Resets the fsynced offset after a snapshot has replaced the data in memory. This cannot wait for <see cref="SetFsynced"/> at the end of the turn, because the link may send a confirmation before that.</summary>
     public void DataReplaced()
     {
         if (Fsynced is not null)

@@ -8,11 +8,11 @@ namespace AkkaKv.Node.Durability;
 /// <summary>The members of the quorum that the configuration names. The master moves the actual members towards them step by step.</summary>
 internal sealed class DeclaredMembers(QuorumSettings settings)
 {
-    /// <summary>Their addresses, as <c>host:port</c>.</summary>
+    /// <summary>The members' addresses, as <c>host:port</c>.</summary>
     public IReadOnlyList<string> Names { get; private set; } = [.. settings.Nodes.Select(node => node.ToString())];
 
-    /// <summary>Replaces them. Returns why the new list is refused, or null.</summary>
-    /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
+    /// <summary>Replaces the declared members. Returns why the new list is refused, or null.</summary>
+    /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     /// <param name="mayLend">Whether the list may be one node short, because the sentinels exchange a replica with another shard.</param>
     public string? Change(string nodes, bool mayLend)
     {

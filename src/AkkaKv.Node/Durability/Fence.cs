@@ -4,10 +4,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// The master's lease as the keyspace sees it. The keyspace says here when the node becomes a master or ceases to be one, and reads whether it may write; the lease is
-/// renewed on another thread (by the lease actor), so that a long command does not cost it.
-/// </summary>
+/// <summary>The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on another thread, so that a long command does not let it expire.</summary>
 /// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
 internal sealed class Fence(IClock clock)
 {
@@ -18,7 +15,7 @@ internal sealed class Fence(IClock clock)
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
 
-    // What was promised before the sentinels have accepted a newer slot map holds to its end: whoever gets a slot by that map waits for it.
+    // A lease granted before the sentinels accepted a newer slot map stays valid until it expires: the new owner of a slot waits for that.
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
@@ -36,7 +33,7 @@ internal sealed class Fence(IClock clock)
     /// <summary>Raised by <see cref="MakeRoom"/>.</summary>
     public event Action? ReplacementRequested;
 
-    /// <summary>What the node is.</summary>
+    /// <summary>The node's current term and role.</summary>
     public Reign Current
     {
         get
@@ -46,7 +43,7 @@ internal sealed class Fence(IClock clock)
         }
     }
 
-    /// <summary>What a master with a quorum must know of its lease; null: it had none yet.</summary>
+    /// <summary>The quorum details of this master's lease; null if it has had no such lease in this term.</summary>
     public QuorumLease? Quorum => Volatile.Read(ref _quorum);
 
     /// <summary>The version of the slot map by which the keyspace serves; 0: there are no shards.</summary>
@@ -66,22 +63,22 @@ internal sealed class Fence(IClock clock)
     /// <summary>The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
-    /// <summary>How many sentinels stand behind the master, for INFO.</summary>
+    /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
     public int Grants { get; private set; }
 
-    /// <summary>Asks the sentinels to write down that the shard answers by a quorum from now on. For the keyspace, until <see cref="QuorumLease.IsEstablished"/>.</summary>
+    /// <summary>Asks the sentinels to record that the shard acknowledges writes by a quorum from now on. The keyspace calls this until <see cref="QuorumLease.IsEstablished"/> is true.</summary>
     public void Establish() => EstablishRequested?.Invoke();
 
-    /// <summary>Asks a sentinel to promote another node, which has more than this master.</summary>
+    /// <summary>Asks a sentinel to replace this master by a node with more data.</summary>
     public void MakeRoom() => ReplacementRequested?.Invoke();
 
-    /// <summary>Tells the keyspace that waiting writes may go on, or are refused from now on.</summary>
+    /// <summary>Notifies the keyspace that waiting writes may proceed, or are refused from now on.</summary>
     public void NotifyRightChanged() => RightChanged?.Invoke();
 
-    /// <summary>The node's role has changed. Whatever was granted before is void from this moment on.</summary>
-    /// <param name="runId">The node's process.</param>
-    /// <param name="isMaster">Its role.</param>
-    /// <param name="epoch">With a quorum: an epoch that no master before has had, as far as the node knows. 0: there is no quorum.</param>
+    /// <summary>Begins a new term after a role change. Any earlier lease is void from this moment on.</summary>
+    /// <param name="runId">The run id of the node's process.</param>
+    /// <param name="isMaster">Whether the node is now a master.</param>
+    /// <param name="epoch">With a quorum, an epoch that no earlier master has had, as far as this node knows; 0 without a quorum.</param>
     public void Change(string runId, bool isMaster, long epoch)
     {
         lock (_gate)
@@ -96,7 +93,7 @@ internal sealed class Fence(IClock clock)
         ReignChanged?.Invoke();
     }
 
-    /// <summary>The lease of that term is as long as this now; nothing happens if the term is over.</summary>
+    /// <summary>Stores the renewed lease of a term. Does nothing if that term is over.</summary>
     public void Renew(int term, long heldUntil, long refusesFrom, int grants, QuorumLease? quorum, long slotMap)
     {
         lock (_gate)
@@ -109,7 +106,7 @@ internal sealed class Fence(IClock clock)
                 Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
-            // Whoever sees the new time sees the epoch that it belongs to.
+            // Written first, so that a thread that sees the new expiry time also sees its epoch.
             if (quorum != _quorum)
                 Volatile.Write(ref _quorum, quorum);
             Volatile.Write(ref _slotMapNeeded, slotMap);
@@ -119,7 +116,7 @@ internal sealed class Fence(IClock clock)
         }
     }
 
-    /// <summary>Whether a master may execute writes at this moment. Not by a slot map that may be out of date.</summary>
+    /// <summary>Whether the master may execute writes now: its lease is valid, and it has the slot map version that the lease requires.</summary>
     public bool Holds()
     {
         var now = clock.LeaseMs;
@@ -127,23 +124,23 @@ internal sealed class Fence(IClock clock)
             || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
     }
 
-    /// <summary>What becomes of writes at this moment.</summary>
+    /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>
     public WriteRight Look() =>
         Holds() ? WriteRight.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
 
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
     public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);
 
-    /// <summary>A time during which the node has one role.</summary>
-    /// <param name="RunId">The node's process.</param>
-    /// <param name="Term">Counts them.</param>
-    /// <param name="IsMaster">The role.</param>
+    /// <summary>A period in which the node keeps one role.</summary>
+    /// <param name="RunId">The run id of the node's process.</param>
+    /// <param name="Term">The term's number, which grows with each role change.</param>
+    /// <param name="IsMaster">Whether the node is a master in this term.</param>
     /// <param name="Epoch">With a quorum: the epoch to ask for.</param>
     internal sealed record Reign(string RunId, int Term, bool IsMaster, long Epoch);
 }
 
 /// <summary>The lease of a master with a quorum.</summary>
-/// <param name="Epoch">Its number among the masters of the shard.</param>
-/// <param name="HasPast">Whether clients were answered by a quorum before.</param>
-/// <param name="IsEstablished">Whether a majority of the sentinels has that written down.</param>
+/// <param name="Epoch">The lease's epoch, which orders the masters of the shard.</param>
+/// <param name="HasPast">Whether the shard has acknowledged writes by a quorum before.</param>
+/// <param name="IsEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
 internal sealed record QuorumLease(long Epoch, bool HasPast, bool IsEstablished);

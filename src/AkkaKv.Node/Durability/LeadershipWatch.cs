@@ -2,10 +2,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Gives a master's <see cref="QuorumLeadership"/> the time, gets it a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.</summary>
+/// <summary>Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.</summary>
 internal sealed class LeadershipWatch
 {
-    /// <summary>Members usually arrive within this time, and then there is nothing to report.</summary>
+    /// <summary>Members usually connect within this time, so no warning is logged earlier.</summary>
     private const long QuietMs = 5_000;
 
     private bool _wasCutOff;

@@ -4,10 +4,7 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// By what right this node serves clients as a master: its lease from the sentinels, and in a shard with a quorum the certainty that it has everything. Tells the engine what follows from it. Used on the
-/// keyspace's turn.
-/// </summary>
+/// <summary>Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof that it has every acknowledged write. Used on the keyspace's turn.</summary>
 /// <param name="fence">The lease; null: the node needs none.</param>
 /// <param name="quorum">The node's part in the quorum of its shard.</param>
 /// <param name="engine">The engine that serves the clients.</param>
@@ -23,19 +20,19 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, Func<Command
     /// <summary>Whether writes are refused.</summary>
     public bool IsRefused => _right == WriteRight.Refused;
 
-    /// <summary>The node has become a master, or a replica: what was granted before is void.</summary>
+    /// <summary>The node has become a master or a replica, which voids any earlier lease.</summary>
     public void RoleChanged(bool isMaster)
     {
         quorum.RoleChanged(isMaster);
         fence?.Change(engine().Server.Facts.RunId, isMaster, quorum.NextEpoch);
     }
 
-    /// <summary>This node writes no more: whoever comes after it need not wait for the end of its lease.</summary>
+    /// <summary>Returns the lease, so that the next master need not wait for it to expire. This node stops writing.</summary>
     public void GiveBack() => fence?.Change(engine().Server.Facts.RunId, isMaster: false, epoch: 0);
 
-    /// <summary>A turn begins: looks at the clock. A process that stood still learns here that its lease is over.</summary>
-    /// <param name="isReplica">What the node is.</param>
-    /// <param name="isReady">Whether it has its data, and is known to be the master.</param>
+    /// <summary>Checks the lease at the start of a turn. A process that was paused finds out here that its lease has expired.</summary>
+    /// <param name="isReplica">Whether the node is a replica.</param>
+    /// <param name="isReady">Whether the node has loaded its data and is known to be the master.</param>
     public void Look(bool isReplica, bool isReady)
     {
         if (fence is null)
@@ -50,7 +47,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, Func<Command
         engine().Pause.AwaitsLease = right == WriteRight.Awaited;
     }
 
-    /// <summary>Whether the right has changed since this was asked last.</summary>
+    /// <summary>Whether the right to write has changed since the last call.</summary>
     public bool TakeChange()
     {
         var hasChanged = _hasChanged;
@@ -58,7 +55,7 @@ internal sealed class MasterRight(Fence? fence, ShardQuorum quorum, Func<Command
         return hasChanged;
     }
 
-    /// <summary>With a quorum clients read by the lease as well, and a majority must be there for them to write.</summary>
+    /// <summary>With a quorum, reads need the lease too, and writes need a majority of the members to be present.</summary>
     private void ShowQuorum(Fence lease, WriteRight right, bool isReplica)
     {
         var access = engine().Shard;

@@ -3,16 +3,16 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>What the members of a shard have told its master during one lease. It decides nothing: it explains to the operator why the master waits, and notices a member that went back in time.</summary>
+/// <summary>Records what the quorum members have reported to their master during one lease. It is only for diagnostics: it explains why the master waits, and detects a member that has lost confirmed writes.</summary>
 internal sealed class MemberRoll
 {
-    /// <summary>A member that is refused the stream asks again well within this time.</summary>
+    /// <summary>A member whose PSYNC is refused retries well within this time.</summary>
     private const long ConnectedForMs = 5_000;
 
     private readonly Dictionary<string, Member> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<long, Member> _byConnection = [];
 
-    /// <summary>A member asks for the stream. Returns the offset that it had confirmed if it now has less and claims to have lost nothing; else null.</summary>
+    /// <summary>Records a member's request for the stream. If the member claims to have lost nothing but is behind the offset that it confirmed earlier, returns that offset; otherwise null.</summary>
     public long? Hear(QuorumStatement statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;
@@ -38,7 +38,7 @@ internal sealed class MemberRoll
     }
 
     /// <summary>Why a master that does not lead yet has to wait, and what to do about it; null: enough members are connected.</summary>
-    /// <param name="self">The master.</param>
+    /// <param name="self">The master's own member state.</param>
     /// <param name="members">The members.</param>
     /// <param name="hasPast">Whether the shard has acknowledged writes that could be missing.</param>
     /// <param name="acceptLoss">The command that lets the shard continue without them.</param>

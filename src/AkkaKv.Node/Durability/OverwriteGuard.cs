@@ -11,7 +11,7 @@ internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory hist
     private (ReplicationId Id, long Offset)? _keptAside;
 
     /// <summary>Returns why the data must not be replaced, or null.</summary>
-    /// <param name="masterId">The history of the master's snapshot.</param>
+    /// <param name="masterId">The replication id of the master's snapshot.</param>
     /// <param name="masterEpoch">The master's epoch.</param>
     public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
     {

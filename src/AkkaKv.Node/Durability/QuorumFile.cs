@@ -11,13 +11,13 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     private readonly StateFile _file = new(disk, directory, "quorum.json");
     private bool _isUnsynced;
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The path of quorum.json.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>Whether there is one.</summary>
+    /// <summary>Whether quorum.json exists.</summary>
     public bool Exists => _file.Exists;
 
-    /// <summary>Reads it; null if there is none, or it says nothing: then the node does not count before a master has readmitted it.</summary>
+    /// <summary>Reads quorum.json. Returns null if it is missing or unusable; the node then does not count in the quorum until a master readmits it.</summary>
     public QuorumMemory? Read()
     {
         try
@@ -31,16 +31,16 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Removes it durably. This needs no free space.</summary>
-    /// <exception cref="IOException">It is still there, or may be back after a loss of power.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not remove it.</exception>
+    /// <summary>Deletes quorum.json durably. This needs no free space.</summary>
+    /// <exception cref="IOException">The file still exists, or may reappear after a loss of power.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to delete the file is denied.</exception>
     public void Remove() => _file.Delete();
 
-    /// <summary>Replaces it.</summary>
+    /// <summary>Replaces the content of quorum.json.</summary>
     /// <param name="memory">The new content.</param>
     /// <param name="isDurable">Whether to fsync the file and its directory. All clients wait meanwhile.</param>
-    /// <exception cref="IOException">It cannot be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to write the file is denied.</exception>
     public void Write(QuorumMemory memory, bool isDurable)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumMemory);
@@ -51,10 +51,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         _isUnsynced = !isDurable;
     }
 
-    /// <summary>
-    /// Fsyncs what the last <see cref="Write"/> did not, while clients go on. Otherwise a loss of power could destroy the file long afterwards, and after an accepted loss the node would
-    /// rank below one with older data.
-    /// </summary>
+    /// <summary>Fsyncs in the background if the last <see cref="Write"/> did not. Otherwise a loss of power could destroy the file much later, and after an accepted data loss the node would rank below one with older data.</summary>
     public void SyncInBackground(IWorkers workers)
     {
         if (!_isUnsynced)
@@ -72,12 +69,12 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // No acknowledged write depends on it: a file that is missing or damaged claims nothing.
+            // No acknowledged write depends on this fsync: a missing or damaged quorum.json makes no claim.
         }
     }
 }
 
-/// <summary>Made by the compiler, because the process makes no code at run time.</summary>
+/// <summary>Source-generated JSON serialisation, because the process cannot generate code at run time.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.KebabCaseLower, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(QuorumMemory))]
 internal sealed partial class QuorumJson : JsonSerializerContext;

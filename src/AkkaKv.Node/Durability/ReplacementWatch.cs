@@ -8,7 +8,7 @@ internal sealed class ReplacementWatch(Fence? fence, ILog log)
     /// <summary>The time that a sentinel gets to have another node promoted.</summary>
     private const long MakeRoomEveryMs = 1_000;
 
-    /// <summary>How long a master may be unable to serve before it says why, or asks to be replaced, and the time between repetitions.</summary>
+    /// <summary>How long a master may be unable to serve before it logs the reason or asks to be replaced. Also the interval between repetitions.</summary>
     private const long TroubleMs = 5_000;
 
     private long _madeRoomAt;

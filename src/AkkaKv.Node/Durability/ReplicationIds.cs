@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Draws replication ids.</summary>
+/// <summary>Generates random replication ids.</summary>
 internal static class ReplicationIds
 {
     /// <summary>The id of a new replication history.</summary>

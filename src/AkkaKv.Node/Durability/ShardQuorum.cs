@@ -15,10 +15,10 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
-    /// <summary>How long requests wait for a new master to know that it has everything.</summary>
+    /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
     private const long PatienceMs = 5_000;
 
-    /// <summary>How long a majority may be away before writes are refused without being executed.</summary>
+    /// <summary>How long the master may lack a majority before it refuses writes without executing them.</summary>
     private const long AbsenceMaxMs = 1_000;
 
     private readonly LeadershipWatch _watch = new();
@@ -61,43 +61,43 @@ internal sealed class ShardQuorum : IReplyQuorum
         _journal = IsOn ? new StandingJournal(Standing, history, _file, machine.Disk.BootId, _text, log) : null;
     }
 
-    /// <summary>Where this node stands.</summary>
+    /// <summary>This node's state as a member of the quorum.</summary>
     public QuorumStanding Standing { get; }
 
-    /// <summary>Whether the shard has a quorum. Any thread may ask.</summary>
+    /// <summary>Whether the shard has a quorum. Safe from any thread.</summary>
     public bool IsOn => _settings.IsOn;
 
-    /// <summary>Whether this replica may confirm the stream to its master. Any thread may ask.</summary>
+    /// <summary>Whether this replica may confirm the stream to its master. Safe from any thread.</summary>
     public bool MayConfirm => _journal is not { MayConfirm: false };
 
     /// <summary>The error for clients of a master that has its lease and still may not serve.</summary>
     public byte[] Refusal => IsBlocked ? ShardAccess.NotRecorded : ShardAccess.NoCertainty;
 
-    /// <summary>Whether this master may put something into its stream.</summary>
+    /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
-    /// <summary>Whether this turn serves clients by a lease, without which they must not be told anything either.</summary>
+    /// <summary>Whether this turn serves clients as the quorum's master. Its replies may then be sent only while the lease is valid.</summary>
     public bool ServesByLease { get; private set; }
 
     /// <summary>Whether the node holds any key.</summary>
     public bool HasKeys => _host.HasKeys;
 
-    /// <summary>Whether an answer given now would tell of something that no majority has, or that another master may have changed.</summary>
+    /// <summary>Whether a reply sent now could expose data that no majority has, or that another master may have changed.</summary>
     public bool HoldsReplies => _leadership is { } leadership && !(leadership.HasCommitted(_history.Offset) && HoldsLease(leadership));
 
-    /// <summary>The offset of what is executed.</summary>
+    /// <summary>The replication offset after the commands executed so far.</summary>
     public long Offset => _history.Offset;
 
-    /// <summary>Up to where clients may be told; everything on a replica, which answers as it has.</summary>
+    /// <summary>The offset up to which replies may be sent. Unlimited on a replica, which answers from the data that it has.</summary>
     public long AnswerableOffset => _leadership is not { } leadership ? long.MaxValue : leadership.IsServing && HoldsLease(leadership) ? leadership.CommittedOffset : -1;
 
-    /// <summary>How long a reply waits.</summary>
+    /// <summary>How long a reply waits for a majority.</summary>
     public TimeSpan ReplyTimeout { get; set; }
 
-    /// <summary>With a quorum: an epoch to ask for that no master before has had, as far as this node knows. Else 0.</summary>
+    /// <summary>The epoch to request: one that no earlier master has had, as far as this node knows. 0 without a quorum.</summary>
     public long NextEpoch => IsOn ? Standing.Epoch + 1 : 0;
 
-    /// <summary>What the sentinels are told; null: there is no quorum.</summary>
+    /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
     public QuorumReport? Report => !IsOn ? null : new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared.Names)
     {
         IsLoading = !_isLoaded,
@@ -118,24 +118,22 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     private long Now => _machine.Clock.MonotonicMs;
 
-    /// <summary>Whether quorum.json claims what is no longer true: nothing more is committed until it has been replaced.</summary>
+    /// <summary>Whether quorum.json makes a claim that is no longer true. Nothing more is committed until the file has been replaced.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
 
-    /// <summary>What keeps this node from its work until an operator acts; null: nothing that is known here.</summary>
+    /// <summary>The problem that blocks this node until an operator acts; null if none is known.</summary>
     private string? Problem => _journal?.Problem ?? (_leadership is { IsMarked: false } leadership && _lease is { } lease
         ? _roll.Explain(Standing, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
 
-    /// <summary>
-    /// Whether the lease holds at this moment. If it ended while the process stood still and is renewed in the same epoch, nobody else has led meanwhile, and what was executed can be answered.
-    /// </summary>
+    /// <summary>Whether the lease is valid now. If it expired while the process was paused and was renewed in the same epoch, no other master has led meanwhile, so the replies to executed commands may be sent.</summary>
     private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
 
-    /// <summary>Other nodes are to count from now on; the master sees to that step by step. Returns why they cannot, or null.</summary>
-    /// <param name="nodes"><c>host:port</c> each, with blanks between them.</param>
+    /// <summary>Declares new quorum members, which the master adopts one at a time. Returns why the list is refused, or null.</summary>
+    /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     public string? Declare(string nodes) => Declare(nodes, mayLend: false);
 
-    /// <summary>The same on a sentinel's order. Only a shard whose members are all present may lend one to another shard.</summary>
+    /// <summary>Declares new quorum members on a sentinel's order. Only a shard whose members are all present may lend one to another shard.</summary>
     public string? DeclareBySentinel(string nodes) => Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
 
     private string? Declare(string nodes, bool mayLend)
@@ -158,8 +156,8 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether the node last ran as a member since this machine started.</summary>
     public bool IsSameBoot => _journal is { IsSameBoot: true };
 
-    /// <summary>The node has read its files. Returns why it must not start with them, or null.</summary>
-    /// <param name="files">What it has read.</param>
+    /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
+    /// <param name="files">Describes the loaded files.</param>
     /// <param name="keepsHistory">Whether the data keep the replication id that the files state.</param>
     public string? Examine(LoadedFiles files, out bool keepsHistory)
     {
@@ -175,9 +173,9 @@ internal sealed class ShardQuorum : IReplyQuorum
         _isLoaded = true;
     }
 
-    /// <summary>The keyspace's turn ends.</summary>
-    /// <param name="offset">Up to here the append-only file has everything; null: there is none.</param>
-    /// <param name="by">How safely.</param>
+    /// <summary>Records the progress of the append-only file at the end of a turn.</summary>
+    /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
+    /// <param name="by">The durability level of the writes up to that offset.</param>
     public void SetKept(long? offset, KeptBy by)
     {
         _kept = offset;
@@ -197,10 +195,10 @@ internal sealed class ShardQuorum : IReplyQuorum
             Standing.BecomeMaster(_history.Offset);
     }
 
-    /// <summary>What this master may do with its lease.</summary>
-    /// <param name="byLease">What the lease says.</param>
+    /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
+    /// <param name="byLease">The write right according to the lease alone.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
-    /// <param name="dropReplicas">Those who follow already must come again: they followed before this lease.</param>
+    /// <param name="dropReplicas">Disconnects the replicas. Those that attached before this lease must reconnect.</param>
     public WriteRight Look(WriteRight byLease, bool isReady, Action dropReplicas)
     {
         var right = LookAtLease(byLease, isReady, dropReplicas);
@@ -234,14 +232,14 @@ internal sealed class ShardQuorum : IReplyQuorum
         return Now - (_unmarkedSince ??= Now) < PatienceMs ? WriteRight.Awaited : WriteRight.Refused;
     }
 
-    /// <summary>Whether so few of the members are there that nothing new would be committed.</summary>
+    /// <summary>Whether too few members are present to commit new writes.</summary>
     public bool LacksMajority => _incompleteSince is { } since && Now - since >= AbsenceMaxMs;
 
-    /// <summary>A replica has said something about itself, and is answered.</summary>
+    /// <summary>Stamps a replica's handshake with the epoch of this master's lease, before its REPLCONF is answered.</summary>
     public void Heard(ReplicaHandshake handshake) =>
         handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
-    /// <summary>A replica asks for the stream; returns an error's text, or null.</summary>
+    /// <summary>Handles a replica's request for the stream. Returns the error text if it is refused, or null.</summary>
     public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
     {
         if (!IsOn)
@@ -278,13 +276,13 @@ internal sealed class ShardQuorum : IReplyQuorum
         _roll.Acknowledge(number, offset);
     }
 
-    /// <summary>What this node says to the master that it connects to; null: it has nothing to say.</summary>
+    /// <summary>The member state that this node reports to the master it connects to; null without a quorum.</summary>
     public QuorumStatement? Introduce() => IsOn ? Standing.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
-    /// <summary>A mark is being executed: it counts when it is in this node's history.</summary>
+    /// <summary>Notes a quorum mark that is being executed. It takes effect once it has been appended to this node's stream.</summary>
     public void Passing(QuorumMark mark) => _passing = mark;
 
-    /// <summary>A command of the master's stream is in this node's history.</summary>
+    /// <summary>Called after a command from the master has been appended to this node's stream. Applies the pending mark, if any.</summary>
     public void Passed()
     {
         if (_passing is not { } mark)
@@ -296,7 +294,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         journal.Marked();
     }
 
-    /// <summary>The data of another server have taken the place of the node's.</summary>
+    /// <summary>A full resynchronisation has replaced the node's data.</summary>
     public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (_journal is not { } journal)
@@ -305,14 +303,14 @@ internal sealed class ShardQuorum : IReplyQuorum
         journal.DataReplaced();
     }
 
-    /// <summary>The keyspace's turn ends: puts marks into the stream that are due, and looks who has what.</summary>
+    /// <summary>At the end of a turn, appends the quorum marks that are due and updates the committed offset.</summary>
     public void Advance()
     {
         _journal?.FollowHistory();
         if (_leadership is not { Epoch: > 0 } leadership)
             return;
 
-        // When the lease has run out, a successor may be founding the shard, and a mark would rank this node above it whatever data it has.
+        // After the lease has expired, a successor may be bootstrapping the shard. A mark would rank this node above it, whatever data it has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
             Append(leadership, mark);
@@ -324,7 +322,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         _incompleteSince = leadership.CountPresent() >= leadership.Majority ? null : _incompleteSince ?? Now;
     }
 
-    /// <summary>To be called now and then: says what is wrong, and makes room for a node that has more.</summary>
+    /// <summary>Periodic work: logs problems, and asks to be replaced if another member has more data.</summary>
     public void Cron()
     {
         _journal?.Retry(Now);
@@ -334,7 +332,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         _replacement.LookForSuperior(_leadership, Now);
     }
 
-    /// <summary>The node ends, and its disk has everything up to here.</summary>
+    /// <summary>Records a clean shutdown. All data up to the current offset are on the disk.</summary>
     public void Ended(int streamDatabase) => _journal?.Ended(streamDatabase);
 
     private void Append(QuorumLeadership leadership, QuorumMark mark)
@@ -348,7 +346,7 @@ internal sealed class ShardQuorum : IReplyQuorum
             return;
         _log.Info("This master has everything that a majority of {0} data nodes has, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
-        // The next turn lets the requests go on that wait for this.
+        // The next turn resumes the requests that were waiting for the first mark.
         _fence?.NotifyRightChanged();
     }
 }

@@ -11,11 +11,11 @@ namespace AkkaKv.Node.Durability;
 /// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only when the data files have caught up.
 /// While the file claims too much and cannot be replaced, the node confirms nothing.
 /// </remarks>
-/// <param name="standing">What is kept.</param>
+/// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
-/// <param name="file">Where it is kept.</param>
-/// <param name="boot">The id of this start of the machine. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
-/// <param name="text">The words for the log.</param>
+/// <param name="file">The file quorum.json.</param>
+/// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
+/// <param name="text">Builds the log messages.</param>
 /// <param name="log">The log.</param>
 internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistory history, QuorumFile file, string boot, StandingText text, ILog log)
 {
@@ -44,20 +44,20 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
 
     private enum Change
     {
-        /// <summary>The file is out of date without it: the node has a newer mark or replication id.</summary>
+        /// <summary>The node has a newer mark or replication id, so the file is out of date until it is rewritten.</summary>
         Advances,
 
-        /// <summary>The file claims too much without it.</summary>
+        /// <summary>The node's claim becomes weaker, so the file claims too much until it is rewritten.</summary>
         Weakens,
 
-        /// <summary>The file is true without it.</summary>
+        /// <summary>The node's claim becomes stronger, so the file stays true even if it is not rewritten.</summary>
         Strengthens,
     }
 
     /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
     public bool IsBlocked => _isBlocked;
 
-    /// <summary>Whether a replica may confirm the stream. A stopping one still applies it, but its files end where it stopped. Any thread may ask.</summary>
+    /// <summary>Whether a replica may confirm the stream. A replica that is shutting down may not: it still applies the stream, but its files no longer grow. Safe from any thread.</summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started.</summary>
@@ -66,21 +66,21 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
     /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
-    /// <summary>The node has not loaded its data yet, and knows who counts. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
+    /// <summary>Restores only the list of members, before the data are loaded. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
     public void Begin()
     {
         if (_memory is { } memory)
             standing.Restore(0, memory.Members, isWhole: false);
     }
 
-    /// <summary>The node has read its files: says what they are worth.</summary>
+    /// <summary>Compares the loaded files with quorum.json.</summary>
     public StartVerdict Examine(LoadedFiles files)
     {
         _files = files;
         return StartVerdict.Of(_memory, files, boot);
     }
 
-    /// <summary>The data and their history are in place. Revokes what the file said about the last stop.</summary>
+    /// <summary>Called once the data and their replication history are loaded. Revokes the file's record of the last shutdown.</summary>
     public void Loaded()
     {
         var verdict = Examine(_files);
@@ -100,12 +100,12 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
         Write(Change.Weakens);
     }
 
-    /// <summary>To be called before the node confirms anything by these terms.</summary>
-    /// <param name="offset">Up to here the append-only file has the stream; null: there is none.</param>
-    /// <param name="by">What has the writes that the node confirms from now on.</param>
+    /// <summary>Records the durability level. Must be called before the node confirms any write at that level.</summary>
+    /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
+    /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
     public void SetKept(long? offset, KeptBy by)
     {
-        // A master that waits to hear its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
+        // A master that still waits to learn its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
         if (_current is null || !history.Buffer.IsActive)
             return;
         _keptUntil = offset ?? 0;
@@ -113,7 +113,7 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
             _earlier.Clear();
         if (by > _keptBy)
         {
-            // What was confirmed by the weaker terms must first be as safe as the new ones say.
+            // Writes confirmed at the weaker durability level must first reach the stronger one.
             if (_upgrade?.By != by)
                 _upgrade = (by, history.Offset);
             if (_keptUntil < _upgrade.Value.At)
@@ -128,17 +128,17 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
         Write(change);
     }
 
-    /// <summary>A mark has just got into the node's history. The append-only file gets it later.</summary>
+    /// <summary>A quorum mark has just been appended to the node's stream. The append-only file gets it later.</summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
-    /// <summary>The history may go on under another id, and what was written about it holds for that one.</summary>
+    /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
     public void FollowHistory()
     {
         if (_current is { } current && history.Id != _currentId)
             Advance(current.MarkedAt, settlesAt: history.Offset + 1);
     }
 
-    /// <summary>A master's data have taken the place of the node's, in memory: the files still have the old ones.</summary>
+    /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
     public void DataReplaced()
     {
         _earlier.Clear();
@@ -147,7 +147,7 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
         Write(Change.Weakens);
     }
 
-    /// <summary>The node stops, and has saved what it saves.</summary>
+    /// <summary>Records a clean shutdown, after the node's final save.</summary>
     public void Ended(int streamDatabase)
     {
         if (_current is null || _hasEnded)
@@ -190,7 +190,7 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
         var memory = new QuorumMemory(
             QuorumMemory.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil, [.. _earlier]);
 
-        // A failover does not wait for an fsync where the file on the disk already claims nothing after a loss of power.
+        // Skip the fsync if the file on the disk already makes no claim after a loss of power, so that a failover does not wait for it.
         var isDurable = change != Change.Advances || _keptBy == KeptBy.Disk || _end is not null || _problem is not null;
         try
         {
@@ -209,7 +209,7 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // No file claims nothing. A node with an append-only file keeps it and waits: disks often fill up together, and a shard whose nodes all removed it would not count after a restart.
+        // A missing file makes no claim, so deleting it is safe. But a node with an append-only file keeps the file and waits: disks often fill up together, and if all nodes of a shard deleted it, none would count after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == KeptBy.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>What the operator is told about a node's standing.</summary>
+/// <summary>The log messages about a node's quorum member state.</summary>
 /// <param name="shardName">The name by which the sentinels know the node's master.</param>
 /// <param name="path">The path of quorum.json.</param>
 internal sealed class StandingText(string shardName, string path)
@@ -31,13 +31,13 @@ internal sealed class StandingText(string shardName, string path)
             + $"To have this node take the shard's present data instead, delete {path}.",
     };
 
-    /// <summary>A node cannot tell an old copy of its directory from the real one, so the operator is asked to.</summary>
+    /// <summary>The warning about old data files. A node cannot distinguish an old copy of its directory from the real one, so the operator must check.</summary>
     public string OldFiles(TimeSpan age) => string.Create(
         CultureInfo.InvariantCulture,
         $"The data files were last written {age.TotalMinutes:0} minutes ago. If this directory was restored from a snapshot or a copy, stop the node now and delete {path}: "
         + $"otherwise the node vouches for writes that it no longer has, and acknowledged writes can be lost.");
 
-    /// <summary>A member says that it has lost nothing, and the master knows better.</summary>
+    /// <summary>The warning about a member that claims to have lost nothing, but is behind the offset that it had confirmed.</summary>
     public static string Regressed(string member, long confirmed, long offset) => string.Create(
         CultureInfo.InvariantCulture,
         $"{member} had confirmed offset {confirmed}, and now has only {offset} although it claims to have lost nothing. Its directory was probably restored from an older copy. "

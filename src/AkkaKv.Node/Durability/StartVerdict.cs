@@ -1,9 +1,9 @@
 namespace AkkaKv.Node.Durability;
 
 /// <summary>What a node loaded at its start. The default value means that it found no files.</summary>
-/// <param name="History">The replication id that the files state; null: they state no place.</param>
-/// <param name="Offset">The offset that they state.</param>
-/// <param name="IsAppendOnly">Whether that place comes from an append-only file, not from an RDB file.</param>
+/// <param name="History">The replication id in the files; null if they record no replication position.</param>
+/// <param name="Offset">The replication offset in the files.</param>
+/// <param name="IsAppendOnly">Whether that position comes from an append-only file, not from an RDB file.</param>
 /// <param name="HasKeys">Whether any key was loaded.</param>
 /// <param name="Age">How long ago the files were last written.</param>
 internal readonly record struct LoadedFiles(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
@@ -11,46 +11,46 @@ internal readonly record struct LoadedFiles(string? History, long Offset, bool I
 /// <summary>How a node's files compare with its quorum.json.</summary>
 internal enum StartKind
 {
-    /// <summary>It has no data and no record of a quorum.</summary>
+    /// <summary>The node has no data and no record of a quorum.</summary>
     FirstStart,
 
-    /// <summary>It has every write that it confirmed.</summary>
+    /// <summary>The node has every write that it confirmed.</summary>
     Whole,
 
-    /// <summary>It has data but no record of a quorum.</summary>
+    /// <summary>The node has data but no record of a quorum.</summary>
     NoRecord,
 
-    /// <summary>It has a record but no data.</summary>
+    /// <summary>The node has a record of a quorum but no data.</summary>
     NoData,
 
-    /// <summary>Its files are its own, but it did not count when it stopped.</summary>
+    /// <summary>The files are the node's own, but it did not count in the quorum when it stopped.</summary>
     NotReadmitted,
 
-    /// <summary>It confirmed writes that only its memory had, and did not stop in order.</summary>
+    /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>
     MemoryLost,
 
-    /// <summary>It confirmed writes before they were fsynced, and the machine has restarted since.</summary>
+    /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
     MachineRestarted,
 
-    /// <summary>Its files are not known to be the last ones that it wrote.</summary>
+    /// <summary>The files are not known to be the last ones that the node wrote.</summary>
     OtherFiles,
 
-    /// <summary>It stopped in order with a complete append-only file, and other data were put in its place.</summary>
+    /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
     Replaced,
 }
 
-/// <summary>Where a starting node stands, decided from its quorum.json and its files. Files always state their own place; quorum.json never lends them one.</summary>
-/// <param name="Kind">What was found.</param>
-/// <param name="Standing">The recorded standing that holds for the data; null: none does.</param>
+/// <summary>The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from quorum.json.</summary>
+/// <param name="Kind">The result of the comparison.</param>
+/// <param name="Standing">The recorded member state that applies to the data; null if none does.</param>
 internal sealed record StartVerdict(StartKind Kind, MarkedStanding? Standing = null)
 {
     /// <summary>Whether the data keep their replication id. Other data begin a new history, so that no partial resynchronisation can join them to different data.</summary>
     public bool KeepsHistory => Standing is not null && Kind is not (StartKind.OtherFiles or StartKind.Replaced);
 
-    /// <summary>Compares the two.</summary>
+    /// <summary>Compares quorum.json with the loaded files.</summary>
     /// <param name="memory">The content of quorum.json; null: there is none.</param>
     /// <param name="files">What was loaded.</param>
-    /// <param name="boot">The present start of the machine; empty: unknown.</param>
+    /// <param name="boot">The machine's current boot id; empty if unknown.</param>
     public static StartVerdict Of(QuorumMemory? memory, LoadedFiles files, string boot)
     {
         if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })

@@ -32,7 +32,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
     /// <summary>Leaves the lease for the next keeper.</summary>
     public void Stop() => fence.KeptLease = (_term, _lease);
 
-    /// <summary>Another sentinel can be asked.</summary>
+    /// <summary>Called when another sentinel becomes reachable: asks for the lease soon.</summary>
     public void OnSentinelFound()
     {
         _lease?.AskSoon(Now);
@@ -69,7 +69,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
         lease.OnGrant(grant, Now);
         Publish(lease);
 
-        // A majority may have to be asked again at once.
+        // The reply may require asking the sentinels again at once.
         if (lease.NextDeadline < due)
             ScheduleNext(lease);
     }
@@ -132,7 +132,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
             log.Info("A majority of the sentinels has granted this master a lease: writes go on");
         _right = right;
 
-        // On this thread the keyspace would run inline, with all that others send it meanwhile, and the lease would not be renewed.
+        // Notify on a worker. On this thread the keyspace would run inline, including all messages that reach it meanwhile, and the lease would not be renewed.
         machine.Workers.Run(fence.NotifyRightChanged);
     }
 

@@ -23,7 +23,7 @@ internal sealed class SuccessorSearch(SentinelVoices sentinels, ITurnScheduler t
 
     /// <summary>Begins a handover because the process is about to end.</summary>
     /// <param name="lease">The master's lease; null if this node is not a master.</param>
-    /// <param name="done">Called when the node has been replaced, or when every sentinel was asked in vain.</param>
+    /// <param name="done">Called when the node has been replaced, or when every sentinel was asked without success.</param>
     public void Begin(WriteLease? lease, Action done)
     {
         _done = done;
@@ -32,7 +32,7 @@ internal sealed class SuccessorSearch(SentinelVoices sentinels, ITurnScheduler t
         AskNext(lease);
     }
 
-    /// <summary>Asks nobody any more.</summary>
+    /// <summary>Stops asking the sentinels, and calls the pending callback.</summary>
     public void End()
     {
         turns.CancelTimer(nameof(SuccessorSearch));

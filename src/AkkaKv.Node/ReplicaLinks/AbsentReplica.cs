@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The connection of a replica that does not exist: it takes everything at once.</summary>
+/// <summary>A dummy replica connection that discards all output.</summary>
 internal sealed class AbsentReplica : IReplicaConnection, ISessionHost
 {
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>A replica and the actor that feeds it. Used on the keyspace's turn.</summary>
 internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
 {
-    /// <summary>Sending this much takes about as long as waking the actor's thread. More is sent beside the socket thread, which goes on with its clients.</summary>
+    /// <summary>Sending this many bytes takes about as long as waking the actor's thread. The actor sends larger amounts, so that the socket thread can serve its clients.</summary>
     private const int SentHereBytesMax = 16 * 1024;
 
     private Action? _send;
@@ -22,7 +22,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
             actor.Post(ReplicaMessage.Wake.Instance);
     }
 
-    /// <summary>Clients wait for this replica: if little is new, the socket thread sends it itself, once for all requests of its round.</summary>
+    /// <summary>Sends the new part of the stream to a replica that clients wait for. If it is small, the socket thread sends it itself, once for all requests of its round.</summary>
     public void SendSoon(INetwork network, long endOffset)
     {
         if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)
@@ -36,7 +36,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
         }
     }
 
-    /// <summary>Runs outside the keyspace's turn. The flag falls first, so that bytes which this send misses plan another.</summary>
+    /// <summary>Runs outside the keyspace's turn. The flag is cleared first, so that bytes that this send misses schedule another send.</summary>
     private void Send()
     {
         Interlocked.Exchange(ref _isSendPlanned, 0);

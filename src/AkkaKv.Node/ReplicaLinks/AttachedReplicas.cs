@@ -12,10 +12,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The replicas attached to this node: what each told about itself, what its PSYNC gets, and the actors that feed them. Everything runs
-/// on the keyspace's turn.
-/// </summary>
+/// <summary>The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs on the keyspace's turn.</summary>
 internal sealed class AttachedReplicas
 {
     private const long ObserverBatchBytes = 256 * 1024;
@@ -33,12 +30,12 @@ internal sealed class AttachedReplicas
     private (long Offset, long AtMs) _observersWoken;
 
     /// <param name="context">The node.</param>
-    /// <param name="history">What the replicas replicate.</param>
-    /// <param name="quorum">Counts their confirmations; null: nothing does.</param>
+    /// <param name="history">This node's replication history.</param>
+    /// <param name="quorum">Counts the replicas' confirmations; may be null.</param>
     /// <param name="settings">The rules for their links.</param>
     /// <param name="fullSync">The rules for full resynchronisations.</param>
-    /// <param name="directory">Where temporary files may be.</param>
-    /// <param name="streamDatabase">Returns the database that the stream has selected behind a snapshot that begins now.</param>
+    /// <param name="directory">The directory for temporary files.</param>
+    /// <param name="streamDatabase">Returns the database that the stream has selected after a snapshot that begins now.</param>
     public AttachedReplicas(
         ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory, Func<int> streamDatabase)
     {
@@ -48,13 +45,13 @@ internal sealed class AttachedReplicas
         Refusals = new DialectRefusals(context, history);
     }
 
-    /// <summary>Says how this node connects to other servers; null: without TLS.</summary>
+    /// <summary>The settings for this node's connections to other servers; if null, TLS is not used.</summary>
     public MasterAccess? Access { get; init; }
 
-    /// <summary>The replicas that cannot hold some key.</summary>
+    /// <summary>Tracks the replicas whose server version cannot store some key.</summary>
     public DialectRefusals Refusals { get; }
 
-    /// <summary>The rules for the links of replicas, those that are attached already included.</summary>
+    /// <summary>The settings for replica links. A change also applies to the replicas that are already attached.</summary>
     public ReplicaSettings Settings
     {
         get => _settings;
@@ -66,13 +63,13 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>What was given to the sockets of replicas.</summary>
+    /// <summary>Counts the bytes sent to replicas.</summary>
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>The full resynchronisations that are under way or waited for.</summary>
     public FullSyncs FullSyncs { get; }
 
-    /// <summary>Those of observers. They have snapshots of their own, so that a slow one holds up no replica.</summary>
+    /// <summary>The full resynchronisations of observers. They get separate snapshots, so that a slow observer delays no replica.</summary>
     public FullSyncs ObserverSyncs { get; }
 
     /// <summary>Whether an observer has ever attached.</summary>
@@ -102,15 +99,15 @@ internal sealed class AttachedReplicas
 
     private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);
 
-    /// <summary>What the session's client told about itself as a replica.</summary>
+    /// <summary>The REPLCONF options that the session's client has sent as a replica.</summary>
     public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);
 
-    /// <summary>Takes the connection over and gives it what it asked for: the rest of the stream, or everything.</summary>
+    /// <summary>Takes over a replica's connection and starts a partial or a full resynchronisation.</summary>
     /// <param name="session">The session of the replica's connection.</param>
-    /// <param name="asked">The history that the replica has; none for nothing.</param>
-    /// <param name="offset">How much of it the replica has.</param>
+    /// <param name="asked">The replica's replication id; none if it has no history.</param>
+    /// <param name="offset">The replica's offset.</param>
     /// <param name="isOldForm">True for SYNC.</param>
-    /// <param name="isTakeover">The replica was the master, and has asked this node to take its place: it has everything, and comes again when there is a lease.</param>
+    /// <param name="isTakeover">Whether the replica is the former master and has asked this node to take over. It has all data, and reconnects once this node has a lease.</param>
     public void Begin(ClientSession session, ReplicationId asked, long offset, bool isOldForm, bool isTakeover = false)
     {
         var handshake = Handshake(session);
@@ -158,10 +155,10 @@ internal sealed class AttachedReplicas
             Serve(replica, asked, offset);
     }
 
-    /// <summary>Goes on with the PSYNC of a Redis that was asked what it understands.</summary>
+    /// <summary>Resumes the PSYNC of a Redis replica after its dialect was probed.</summary>
     /// <param name="feed">The replica.</param>
-    /// <param name="dialect">The answer; null: there was none.</param>
-    /// <param name="request">What it has asked for.</param>
+    /// <param name="dialect">The result of the probe; null if there was no answer.</param>
+    /// <param name="request">The waiting PSYNC.</param>
     public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, WaitingSync request)
     {
         if (Find(feed.Number) is not { } replica)
@@ -184,7 +181,7 @@ internal sealed class AttachedReplicas
         Serve(replica, request.Asked, request.Offset);
     }
 
-    /// <summary>Gives the replica its place in the stream, after <paramref name="offset"/>, and lets its actor begin.</summary>
+    /// <summary>Opens the replica's cursor on the stream after <paramref name="offset"/>, and lets its actor start sending.</summary>
     public void BeginFeed(AttachedReplica replica, ReplicaInput.Decided decided, long offset)
     {
         replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
@@ -214,7 +211,7 @@ internal sealed class AttachedReplicas
     /// <summary>REPLCONF ACK … FACK.</summary>
     public void AcknowledgeFsync(ClientSession session, long offset) => Roster.AcknowledgeFsync(session.Id, offset);
 
-    /// <summary>Shows how far a replica is.</summary>
+    /// <summary>Updates a replica's state for INFO, and logs when it goes online.</summary>
     public void ChangeState(ReplicaFeed feed, ReplicaState state)
     {
         Roster.Change(feed.Number, state, Now);
@@ -237,21 +234,21 @@ internal sealed class AttachedReplicas
             replica.Actor.Stop();
     }
 
-    /// <summary>Disconnects all: they must learn of a new history.</summary>
+    /// <summary>Disconnects all replicas, so that they learn of a new replication history when they reconnect.</summary>
     public void DropAll()
     {
         foreach (var replica in _replicas.Values)
             replica.Feed.Connection.Close();
     }
 
-    /// <summary>Nothing of the feed is used any more.</summary>
+    /// <summary>Releases the cursor of a feed whose actor has stopped.</summary>
     public void Release(ReplicaFeed feed)
     {
         if (feed.Cursor is { } cursor)
             _history.Buffer.Release(cursor);
     }
 
-    /// <summary>Lets the replicas have what was appended since the last time.</summary>
+    /// <summary>Starts sending the replicas the bytes appended since the last call.</summary>
     public void WakeAll()
     {
         var unsentBytes = _history.Offset - _observersWoken.Offset;
@@ -283,12 +280,12 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>The error for a PSYNC, or null. Without a dialect only the quorum is asked.</summary>
+    /// <summary>The error for a PSYNC, or null. While the dialect is unknown, only the quorum can refuse.</summary>
     private string? Refusal(string name, ReplicaHandshake handshake, Dialect? dialect, ReplicationId asked, long offset)
     {
         var decision = Decide(name, handshake, dialect ?? Dialect.Current, asked, offset);
 
-        // The quorum hears of every member's position, also of one that is refused for its dialect.
+        // The quorum comes first: it must record every member's position, even if that member is refused for its dialect.
         return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? Dialect.Current, decision);
     }
 
@@ -300,7 +297,7 @@ internal sealed class AttachedReplicas
         var (handshake, request) = (feed.Session.Handshake, new WaitingSync(asked, offset, isTakeover));
         var host = SourceAddress(feed.Connection);
 
-        // A replica that announces another host has announced a port of that host.
+        // If the replica announces another host, the announced port belongs to that host, so it is not probed.
         if (feed.Connection.IsUnix || Address(handshake, feed.Connection) != host)
         {
             BeginInDialect(feed, dialect: null, request);
@@ -314,7 +311,7 @@ internal sealed class AttachedReplicas
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
     {
-        // Once more: the stream may have begun only now, or have got a mark.
+        // Decide again: since the first decision, the backlog may have been started or a quorum mark appended.
         var feed = replica.Feed;
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
         _history.Tell();

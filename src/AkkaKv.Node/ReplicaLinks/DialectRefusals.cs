@@ -4,11 +4,8 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Remembers the replicas that were disconnected because of a key that they cannot hold, and decides what they get when they come back: never the rest of the stream, which has the same
-/// command; an error while the key is there; after that a snapshot, but not more than one in a minute. Used on the keyspace's turn.
-/// </summary>
-/// <remarks>Forgetting is safe: the replica is then disconnected at the same place again.</remarks>
+/// <summary>Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used on the keyspace's turn.</summary>
+/// <remarks>Forgetting a replica is safe: it is then disconnected at the same offset again.</remarks>
 internal sealed class DialectRefusals(ReplicationContext context, ReplicationHistory history)
 {
     private const long SnapshotIntervalMs = 60_000;
@@ -32,7 +29,7 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
         context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
     }
 
-    /// <summary>A Redis could not be asked what it understands. One that is refused comes back every second, so this is logged only as often as its refusal.</summary>
+    /// <summary>Logs that a Redis replica's dialect could not be probed. A refused replica reconnects every second, so this is logged only as often as its refusal.</summary>
     public void Guessed(ReplicaFeed feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
@@ -51,17 +48,17 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
             incident.NoSnapshotBeforeMs = Now + SnapshotIntervalMs;
     }
 
-    /// <summary>What the replica gets if its place in the history allows <paramref name="byHistory"/>.</summary>
+    /// <summary>Returns <paramref name="byHistory"/>, or a full resynchronisation if the backlog holds a command that the replica does not understand.</summary>
     public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
         byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id && byHistory.Offset <= incident.StreamEnd
             ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
             : byHistory;
 
-    /// <summary>The error for a replica that must not get what was decided; null if it may.</summary>
+    /// <summary>The error for a replica that cannot take the decided resynchronisation; null if it can.</summary>
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
     public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
     {
-        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that continues may be the master that they came from.
+        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that resyncs partially may be the master that the indexes came from.
         var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
             return null;
@@ -83,7 +80,7 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
             : null;
     }
 
-    /// <summary>Hashes whose fields expire have an index. Streams have none, so only a snapshot finds them, and the one that it found is looked at.</summary>
+    /// <summary>Finds a key that the dialect cannot store. Hashes with expiring fields are indexed. Streams are not, so only a snapshot finds them, and only the last one found is rechecked here.</summary>
     private NewerKey? FindObstacle(Dialect dialect, NewerKey? last)
     {
         if (NewerKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)

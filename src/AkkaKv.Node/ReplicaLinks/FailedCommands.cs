@@ -3,13 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The commands of the master's stream that could not be executed here, because they are unknown (the master is a newer server) or because they failed. Since then the data may differ from the
-/// master's, until they come anew.
-/// </summary>
+/// <summary>Counts the commands of the master's stream that failed here, or are unknown because the master is a newer server. After one of them the data may differ from the master's until the next full resynchronisation.</summary>
 internal sealed class FailedCommands(ReplicationContext context)
 {
-    /// <summary>Between two lines of the log: a stream can have many such commands.</summary>
+    /// <summary>The minimum interval between log lines, because a stream can have many such commands.</summary>
     private const long LineIntervalMs = 10_000;
 
     private const int NameLengthMax = 64;
@@ -18,10 +15,10 @@ internal sealed class FailedCommands(ReplicationContext context)
     private long _unsaid;
     private long _saidAtMs = long.MinValue / 2;
 
-    /// <summary>Whether there was one since the data came from the master.</summary>
+    /// <summary>Whether a command has failed since the last full resynchronisation.</summary>
     public bool Any => _count > 0;
 
-    /// <summary>One more.</summary>
+    /// <summary>Counts a failed command, and logs it unless one was logged recently.</summary>
     public void Add(in Arguments request, ReplyWriter reply, long nowMs)
     {
         _count++;
@@ -38,6 +35,6 @@ internal sealed class FailedCommands(ReplicationContext context)
         (_saidAtMs, _unsaid) = (nowMs, 0);
     }
 
-    /// <summary>The data are the master's again, or nobody's but this node's.</summary>
+    /// <summary>Resets the count, after a full resynchronisation or this node's promotion.</summary>
     public void Forget() => _count = 0;
 }

@@ -24,7 +24,7 @@ internal sealed class FollowedMaster
     private int _generation;
     private int _viewGeneration;
 
-    /// <summary>The master is not asked for anything before <see cref="Release"/>: the node does not have its own data yet.</summary>
+    /// <summary>The link does not connect before <see cref="Release"/>, because the node has not loaded its own data yet.</summary>
     private bool _isHeld = true;
 
     /// <summary>Starts the actor of the link, which waits until a master is followed.</summary>
@@ -44,39 +44,39 @@ internal sealed class FollowedMaster
     /// <summary>Executes the master's stream.</summary>
     public MasterSession Session { get; }
 
-    /// <summary>What the link may confirm.</summary>
+    /// <summary>The offsets that the link may confirm to the master.</summary>
     public ConfirmableOffsets Offsets { get; }
 
     /// <summary>Whether a master is followed, whatever the state of the link.</summary>
     public bool IsFollowing => _settings is not null;
 
-    /// <summary>Whether the stream flows.</summary>
+    /// <summary>Whether the link is receiving the master's stream.</summary>
     public bool IsLinkUp { get; private set; }
 
-    /// <summary>Whether the data have ever been the present master's.</summary>
+    /// <summary>Whether the link to the current master has ever been up.</summary>
     public bool WasLinkUp { get; private set; }
 
-    /// <summary>Whom to follow; null on a master.</summary>
+    /// <summary>The settings of the link to the master; null on a master.</summary>
     public UpstreamSettings? Settings => _settings;
 
     /// <summary>This replica could not execute all of its master's stream, so its data match no offset of the master's history.</summary>
     public bool MayDiffer => IsFollowing && Session.Failed.Any;
 
-    /// <summary>With a quorum: the append-only file has taken more, or there is none any more. The master's clients wait for the confirmation.</summary>
+    /// <summary>With a quorum, sets the offset that the append-only file has reached (null: no file), and confirms it to the master, whose clients wait for that.</summary>
     public void SetKept(long? offset)
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
             _upstream.Post(new UpstreamMessage.Fsynced(_generation, reached));
     }
 
-    /// <summary>The disk has taken more, or there is no append-only file any more.</summary>
+    /// <summary>Sets the fsynced offset (null: no append-only file), and confirms it if the master is waiting for it.</summary>
     public void SetFsynced(long? offset)
     {
         if (Offsets.SetFsynced(offset))
             _upstream.Post(new UpstreamMessage.Fsynced(_generation, _history.Offset));
     }
 
-    /// <summary>The node has its data, and the place in the history where they stand.</summary>
+    /// <summary>Lets the link connect, once the node has loaded its data and their replication position.</summary>
     public void Release()
     {
         _isHeld = false;
@@ -84,7 +84,7 @@ internal sealed class FollowedMaster
             _upstream.Post(new UpstreamMessage.Follow(_generation, _settings = Mark(settings)));
     }
 
-    /// <summary>Follows a master from now on, instead of whom it followed before.</summary>
+    /// <summary>Starts following a master, instead of any previous one.</summary>
     public void Follow(UpstreamSettings settings, long nowMs)
     {
         _settings = Mark(settings);
@@ -97,7 +97,7 @@ internal sealed class FollowedMaster
             _upstream.Post(new UpstreamMessage.Follow(_generation, _settings));
     }
 
-    /// <summary>Other rules hold for the link from now on; nothing happens on a master.</summary>
+    /// <summary>Changes the link's settings. Does nothing on a master.</summary>
     public void Change(Func<UpstreamSettings, UpstreamSettings> change)
     {
         if (_settings is null)
@@ -106,7 +106,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.Change(_generation, _settings));
     }
 
-    /// <summary>As <see cref="Change"/>, of what a link may have failed for: where there is none yet, the next attempt does not wait for its time. One that is up stays, as in Redis.</summary>
+    /// <summary>Like <see cref="Change"/>, for settings that may have made the link fail: a link that is down retries at once. One that is up stays connected, as in Redis.</summary>
     public void ChangeAccess(Func<UpstreamSettings, UpstreamSettings> change)
     {
         Change(change);
@@ -120,7 +120,7 @@ internal sealed class FollowedMaster
             _upstream.Post(new UpstreamMessage.EndBackOff(_generation));
     }
 
-    /// <summary>Follows nobody from now on.</summary>
+    /// <summary>Stops following the master.</summary>
     public void Leave()
     {
         _settings = null;
@@ -140,27 +140,27 @@ internal sealed class FollowedMaster
             ? shown
             : new UpstreamView(_settings.Host, _settings.Port, UpstreamState.Waiting, null, null, null);
 
-        // Whether it is up is for the keyspace to say: only then are its data the master's.
+        // The keyspace decides whether the link is up, because only it knows when its data match the master's.
         if (IsLinkUp)
             return view with { State = UpstreamState.Streaming, DownSince = null };
         return view.State == UpstreamState.Streaming ? view with { State = UpstreamState.Loading } : view;
     }
 
-    /// <summary>Notes how the link is. Called by its actor.</summary>
+    /// <summary>Stores the link's state for INFO. Called by the link's actor.</summary>
     public void Show(int generation, UpstreamView view)
     {
         Volatile.Write(ref _view, view);
         Volatile.Write(ref _viewGeneration, generation);
     }
 
-    /// <summary>Everything that was received is applied: tells where to continue.</summary>
+    /// <summary>Sends the link the position to resync from. All received commands have been applied by now.</summary>
     public void TellPosition(int generation)
     {
         if (generation == _generation)
             _upstream.Post(new UpstreamMessage.Position(generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
     }
 
-    /// <summary>The master lets this node continue.</summary>
+    /// <summary>The master has accepted a partial resynchronisation.</summary>
     public void Continue(int generation, ReplicationId id)
     {
         if (generation != _generation)
@@ -177,7 +177,7 @@ internal sealed class FollowedMaster
             FailoverAnswered?.Invoke(accepted);
     }
 
-    /// <summary>Makes a store for the master's snapshot, with the rules of the node's own, and its hash seed unless the snapshot brings one. Called by the link's actor.</summary>
+    /// <summary>Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the link's actor.</summary>
     public SnapshotLoad BeginLoad(UpstreamEffect.BeginLoad begin)
     {
         var engine = _context.Engine;
@@ -226,7 +226,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.Adopted(generation, old));
     }
 
-    /// <summary>The stream flows, or has stopped: what was left of a transaction will come again.</summary>
+    /// <summary>The link has gone up or down. When it goes down, an incomplete transaction is dropped; the master sends it again.</summary>
     public void ChangeLink(int generation, bool isUp, long nowMs)
     {
         if (generation != _generation)
@@ -238,14 +238,14 @@ internal sealed class FollowedMaster
         _listener.StatusChanged();
     }
 
-    /// <summary>Executes commands of the stream, and tells the link how far they reach.</summary>
+    /// <summary>Executes commands of the stream, and reports the applied offset to the link.</summary>
     public void Apply(AppliedCommands commands, long nowMs)
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))
             _upstream.Post(new UpstreamMessage.Applied(commands));
     }
 
-    /// <summary>The master is to know by what seed the data here are hashed, and to which shard they belong.</summary>
+    /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>
     private UpstreamSettings Mark(UpstreamSettings settings) => settings with { HashSeedMark = HashSeedMark.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
 
     private void GiveUp(string reason) => _upstream.Post(new UpstreamMessage.GiveUp(_generation, reason));

@@ -18,7 +18,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     private SnapshotDump? _snapshot;
     private bool _isPerforming;
 
-    /// <summary>The rules, which may change at any time.</summary>
+    /// <summary>The settings, which may change at any time.</summary>
     public FullSyncSettings Settings
     {
         get => _queue.Settings;
@@ -27,10 +27,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>
-    /// A replica needs everything. One that does not understand end marks must be told the length first, and one that wants only a part shares it with
-    /// nobody: they have a snapshot alone.
-    /// </summary>
+    /// <summary>Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not understand end marks) or wants only a part of the data.</summary>
     public void Ask(ReplicaFeed feed)
     {
         var handshake = feed.Session.Handshake;
@@ -61,14 +58,14 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         Perform();
     }
 
-    /// <summary>A snapshot that nobody wants any more comes a little nearer to its end. The rest is told from another thread, so that requests go first.</summary>
+    /// <summary>Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.</summary>
     public void Clear(SnapshotDump snapshot)
     {
         if (!snapshot.Clear())
             context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaWork.ClearSnapshot(replicas, snapshot)));
     }
 
-    /// <summary>Performs effects in their order; what performing one leads to comes behind what is due already.</summary>
+    /// <summary>Performs the effects in order. Effects that these cause are queued after those already due.</summary>
     private void Perform()
     {
         foreach (var effect in _outbox)
@@ -104,7 +101,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         }
     }
 
-    /// <summary>The whole keyspace as of now, at the offset of now; the stream continues from there with a database of its own.</summary>
+    /// <summary>Takes a snapshot of the whole keyspace at the current offset. The stream continues from there with a new SELECT.</summary>
     private void Begin(IReadOnlyList<long> numbers)
     {
         var engine = context.Engine;
@@ -114,7 +111,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             return;
         }
 
-        // Who wants a part of it is alone.
+        // A replica that wants a filtered snapshot never shares it, so the first handshake decides.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })

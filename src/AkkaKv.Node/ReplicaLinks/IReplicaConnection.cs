@@ -10,10 +10,10 @@ internal interface IReplicaConnection
     /// <summary>Where the replica connects from.</summary>
     IPEndPoint RemoteEndPoint { get; }
 
-    /// <summary>Whether it comes by a Unix socket, as <c>redis-cli --rdb</c> may, and has no address.</summary>
+    /// <summary>Whether the replica connects by a Unix socket, as <c>redis-cli --rdb</c> may, and so has no address.</summary>
     bool IsUnix { get; }
 
-    /// <summary>Whether it comes by TLS. A Redis then announces its own TLS port.</summary>
+    /// <summary>Whether the replica connects by TLS. A Redis then announces its own TLS port.</summary>
     bool IsTls { get; }
 
     /// <summary>The replica's address in the log.</summary>
@@ -22,13 +22,13 @@ internal interface IReplicaConnection
     /// <summary>What Redis shows as the address of a replica that comes by a Unix socket.</summary>
     const string UnixName = "/unixsocket";
 
-    /// <summary>Bytes that the network has not taken yet.</summary>
+    /// <summary>Bytes queued but not yet sent.</summary>
     long UnsentBytes { get; }
 
-    /// <summary>Raised on the sending thread whenever the network has taken everything.</summary>
+    /// <summary>Raised on the sending thread whenever all queued bytes have been sent.</summary>
     event Action? Drained;
 
-    /// <summary>What its buffers hold is counted there from now on, and no longer as a client's.</summary>
+    /// <summary>From now on counts the connection's buffer memory in <paramref name="other"/>, and no longer as client memory.</summary>
     void CountMemoryIn(TrafficCounters other);
 
     /// <summary>Queues everything in <paramref name="output"/>, which is empty afterwards.</summary>

@@ -1,9 +1,9 @@
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Starts the keyspace's child actors, which move the bytes of replication beside it. Used on the keyspace's turn.</summary>
+/// <summary>Starts the keyspace's child actors, which send and receive replication data outside the keyspace. Used on the keyspace's turn.</summary>
 internal interface IReplicationActors
 {
-    /// <summary>Their parent. Any thread may use it.</summary>
+    /// <summary>The mailbox of the keyspace actor. Safe from any thread.</summary>
     IMailbox Keyspace { get; }
 
     /// <summary>Starts the actor of the link to the master, which runs as long as the keyspace does.</summary>

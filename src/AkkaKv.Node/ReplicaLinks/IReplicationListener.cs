@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What replication tells and asks the rest of its data node. Called on the keyspace's turn.</summary>
+/// <summary>Callbacks from replication to the rest of the data node. Called on the keyspace's turn.</summary>
 internal interface IReplicationListener
 {
     /// <summary>Whether clients wait for replies that only this node can give. A planned failover lets it give them first.</summary>

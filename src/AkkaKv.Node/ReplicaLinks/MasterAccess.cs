@@ -25,7 +25,7 @@ internal sealed class MasterAccess(NodeSettings settings, ServerSettings inForce
     /// <summary>The certificates for a connection to a port that is known to have TLS.</summary>
     public TlsContext Tls => tls;
 
-    /// <summary>User and password by which nodes log in at each other; empty without one.</summary>
+    /// <summary>The user and password with which this node logs in to other nodes; empty if none is set.</summary>
     public Credentials Credentials => new(
         inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword) ? settings.Replication.MasterPassword.Value : new SecretPair(inForce.Get(Setting.MasterPassword)));
 

@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The replica's socket to its master. Whatever comes is left in the receive buffer and announced to the actor of the link; it says when
-/// to go on. So there is always one owner of the buffer.
-/// </summary>
+/// <summary>The replica's socket to its master. Received bytes stay in the buffer and the link's actor is notified. Receiving resumes only when the actor asks for it, so the buffer always has exactly one owner.</summary>
 /// <remarks>
 /// The actor runs on the thread that posts to it, and the keyspace with it. That may be a thread that serves clients, but only for the stream: a snapshot is loaded by a worker.
 /// Other socket threads carry the cluster's messages, and must not wait for a long command.
@@ -31,10 +28,10 @@ internal sealed class MasterConnection : TcpConnection
     /// <summary>The commands found by <see cref="ParseCommands"/>.</summary>
     public RequestBatch Commands { get; } = new();
 
-    /// <summary>What has come and was not consumed.</summary>
+    /// <summary>The received bytes that are not consumed yet.</summary>
     public ReadOnlyMemory<byte> Unread => Buffer.AsMemory(InputStart, InputEnd - InputStart);
 
-    /// <summary>The first bytes of <see cref="Unread"/> are done with.</summary>
+    /// <summary>Consumes the first bytes of <see cref="Unread"/>.</summary>
     public void Consume(int count) => InputStart += count;
 
     /// <summary>Finds the complete commands in <see cref="Unread"/> and consumes them. Returns what is wrong with the stream, or null.</summary>
@@ -46,14 +43,14 @@ internal sealed class MasterConnection : TcpConnection
         return status == ParseStatus.Error ? _parser.ErrorMessage : null;
     }
 
-    /// <summary>Receives more; <see cref="UpstreamMessage.Received"/> will tell.</summary>
+    /// <summary>Resumes receiving. New bytes are reported by <see cref="UpstreamMessage.Received"/>.</summary>
     public void Resume(bool isStreaming)
     {
         _isStreaming = isStreaming;
         Volatile.Write(ref _isResuming, 1);
         ContinueReceiving();
 
-        // Input that has come meanwhile needs no other thread.
+        // Input that has arrived meanwhile is reported on this thread.
         if (Interlocked.Exchange(ref _isResuming, 0) == 0)
             _announce();
     }

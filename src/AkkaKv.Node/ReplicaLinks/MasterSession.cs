@@ -9,8 +9,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>The session in which a replica executes its master's stream. Used on the keyspace's turn.</summary>
 /// <param name="context">The node.</param>
 /// <param name="history">Gets the commands that were executed.</param>
-/// <param name="quorum">Hears of the marks among them.</param>
-/// <param name="offsets">Hears of requests for a confirmation.</param>
+/// <param name="quorum">Receives the quorum marks in the stream.</param>
+/// <param name="offsets">Receives the master's requests for a confirmation.</param>
 /// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
 internal sealed class MasterSession(ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
 {
@@ -22,7 +22,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     private bool _ackRequested;
     private bool _hasDiverged;
 
-    /// <summary>What of the master's stream could not be executed here.</summary>
+    /// <summary>The commands of the master's stream that could not be executed here.</summary>
     public FailedCommands Failed { get; } = new(context);
 
     /// <summary>The database that the master's stream has selected.</summary>
@@ -34,7 +34,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     /// <inheritdoc/>
     public ConnectionBuffers Buffers => default;
 
-    /// <summary>The stream that the data came from had this database selected.</summary>
+    /// <summary>Restores the database that the stream had selected when the loaded data were saved.</summary>
     public void RestoreDatabase(int database)
     {
         _lastDatabase = database;
@@ -54,7 +54,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>Ends the session, if there is one. Its database is remembered: a promotion can be taken back, and the stream then goes on without a SELECT.</summary>
+    /// <summary>Ends the session, if there is one. Its database is remembered, because a promotion can be undone, and the stream then continues without a SELECT.</summary>
     public void End()
     {
         _lastDatabase = Database;
@@ -64,10 +64,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _session = null;
     }
 
-    /// <summary>
-    /// Executes commands of the stream, and passes each on to the own history when it is done; a transaction as a whole, so that
-    /// the offset never lies inside one. Returns false if the link cannot go on.
-    /// </summary>
+    /// <summary>Executes commands of the stream, and then appends each to this node's own stream. A transaction is appended as a whole, so that the offset never lies inside one. Returns false if the link cannot continue.</summary>
     public bool Apply(AppliedCommands commands, long nowMs)
     {
         if (_session is not { } session)
@@ -107,7 +104,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         return true;
     }
 
-    /// <summary>A command of the stream could not be executed: what is here is not what the master has. Nothing more of the stream is applied.</summary>
+    /// <summary>Stops applying the stream and closes the link, because a command ran out of memory and the data now differ from the master's.</summary>
     public void Diverge()
     {
         _hasDiverged = true;
@@ -119,7 +116,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
 
     void ISessionHost.OutputReady()
     {
-        // Nobody answers a master.
+        // Replies to the master are discarded.
         _session?.Output.Clear();
     }
 

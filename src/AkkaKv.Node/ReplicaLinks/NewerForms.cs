@@ -36,7 +36,7 @@ internal sealed class NewerForms(Dialect dialect)
         OptionAfterFields,
     }
 
-    /// <summary>The place of the command's first key.</summary>
+    /// <summary>The argument position of the command's first key.</summary>
     public int KeyIndex { get; private set; } = 1;
 
     /// <summary>The option that the dialect lacks; empty if it lacks the command; null if it knows everything so far.</summary>
@@ -53,7 +53,7 @@ internal sealed class NewerForms(Dialect dialect)
             "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" => _isRedis8,
             "DELIFEQ" => _isValkey9,
 
-            // The source of a slot move sends a large vector set like this, and the target passes it on.
+            // The source of a slot move sends a large vector set with VLOAD, and the target propagates it.
             "VLOAD" => dialect is Dialect.Current or Dialect.CurrentWithoutSearch,
             _ => true,
         };
@@ -76,7 +76,7 @@ internal sealed class NewerForms(Dialect dialect)
     /// <summary>Whether this argument can be an option. Keys, members and values are skipped, whatever they look like.</summary>
     public bool Wants(int index) => _expected != Expected.Nothing && index == _nextIndex;
 
-    /// <summary>Takes the beginning of the argument that it <see cref="Wants"/>.</summary>
+    /// <summary>Reads the first bytes of an argument for which <see cref="Wants"/> is true.</summary>
     public void Read(ReadOnlySpan<byte> argument)
     {
         var word = Upper(argument, stackalloc char[WordLengthMax]);

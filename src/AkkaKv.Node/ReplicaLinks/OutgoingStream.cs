@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What a node does to its replication stream besides writes: pings, requests for confirmations, a new history after a divergence, and the end. Used on the keyspace's turn.</summary>
+/// <summary>Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used on the keyspace's turn.</summary>
 internal sealed class OutgoingStream(ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamUpkeep upkeep)
 {
     private const long CronPeriodMs = 1000;
@@ -21,10 +21,10 @@ internal sealed class OutgoingStream(ReplicationContext context, ReplicationHist
     /// <summary>Whether the stream has ended, and a replica of this master has yet to confirm all of it.</summary>
     public bool LeavesBehind => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
 
-    /// <summary>Has the replicas asked for confirmations when the turn ends.</summary>
+    /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the turn.</summary>
     public void RequestAcknowledgements() => _acksWanted = true;
 
-    /// <summary>Appends the request that <see cref="WantsAcknowledgements"/> tells of.</summary>
+    /// <summary>Appends the pending REPLCONF GETACK; see <see cref="WantsAcknowledgements"/>.</summary>
     public void AskReplicas()
     {
         _acksWanted = false;
@@ -44,10 +44,10 @@ internal sealed class OutgoingStream(ReplicationContext context, ReplicationHist
             history.Buffer.Append(StreamCommands.GetAck);
     }
 
-    /// <summary>The node does not stop after all.</summary>
+    /// <summary>Undoes <see cref="End"/> when the shutdown is aborted.</summary>
     public void Resume() => _end = null;
 
-    /// <summary>The data are no longer what the stream made of them.</summary>
+    /// <summary>Notes that the data no longer match the replication stream.</summary>
     public void Diverged()
     {
         _hasDiverged = true;

@@ -10,10 +10,10 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
 
     private bool _mayAskOnce;
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The state of the planned failover.</summary>
     public PlannedFailoverState State => _core.State;
 
-    /// <summary>Whether one is under way.</summary>
+    /// <summary>Whether a planned failover is under way.</summary>
     public bool IsUnderWay => _core.IsUnderWay;
 
     private long Now => context.MonotonicMs;
@@ -34,7 +34,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         return error;
     }
 
-    /// <summary>REPLICAOF by whoever may overrule a failover.</summary>
+    /// <summary>Cancels the failover, because an authorised REPLICAOF overrules it.</summary>
     public void Drop()
     {
         _core.Drop(_outbox);
@@ -48,7 +48,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>Looks how far the replicas are. Costs nothing while no failover is under way.</summary>
+    /// <summary>Checks whether the target has caught up. Costs nothing while no failover is under way.</summary>
     public void Watch()
     {
         if (_core.State != PlannedFailoverState.WaitsForSync)
@@ -57,10 +57,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>
-    /// Whether the stream may get a request for confirmations, which moves the offset: once at the beginning, so that no second has to pass until
-    /// the replicas tell by themselves, and not while they are waited for.
-    /// </summary>
+    /// <summary>Whether a REPLCONF GETACK, which moves the offset, may be appended. During a failover only one is allowed, at the start, which saves waiting up to a second for the replicas' periodic confirmations.</summary>
     public bool MayAskForConfirmation()
     {
         if (!IsUnderWay)

@@ -7,12 +7,8 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Finds out what a replica understands.</summary>
-/// <remarks>
-/// AkkaKv and Valkey say it in their handshakes. Redis does not: 7.0 and 7.4 send the same, and so do 8.0 and 8.8. So a Redis is asked on its own port, by commands without arguments,
-/// which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is asked, never an address that it has named. A Redis that cannot be asked
-/// is taken for the oldest version that sends its handshake: a refusal shows in both logs, and a skipped command in neither.
-/// </remarks>
+/// <summary>Determines which commands and data types a replica understands.</summary>
+/// <remarks>AkkaKv and Valkey state it in their handshakes. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis is probed on its own port with commands without arguments, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is probed, never an address that it has announced. A Redis that cannot be probed is assumed to be the oldest version with its handshake, because a refusal shows in both logs and a skipped command in neither.</remarks>
 internal static class ReplicaDialect
 {
     private const int FirstValkeyWithFieldExpiry = 9;
@@ -43,7 +39,7 @@ internal static class ReplicaDialect
         _ => null,
     };
 
-    /// <summary>The dialect of a Redis that could not be asked. No version implies modules, so it is taken to have none; only 8.8, if assumed, has vector sets.</summary>
+    /// <summary>The assumed dialect of a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.</summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -51,7 +47,7 @@ internal static class ReplicaDialect
         return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
     }
 
-    /// <summary>Asks a Redis. <paramref name="answered"/> is called on any thread, with null if it gives no usable answer.</summary>
+    /// <summary>Probes a Redis for its dialect. <paramref name="answered"/> is called on any thread, with null if there is no usable answer.</summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
     {
         var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with

@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// One attached replica as the keyspace and the replica's actor share it: the session is used by the actor, the place in the stream is released by
-/// the keyspace, the rest is for both.
-/// </summary>
+/// <summary>The state of one attached replica that the keyspace and the replica's actor share. The actor uses the session, the keyspace releases the cursor, and both use the rest.</summary>
 internal sealed class ReplicaFeed(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
     private int _isAwake;
@@ -22,13 +19,13 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
 
     public ReplicaSession Session { get; } = session;
 
-    /// <summary>The replica's place in the stream, once it has one; the actor was told of it with <see cref="ReplicaMessage.Begin"/>. Belongs to the keyspace.</summary>
+    /// <summary>The replica's cursor on the stream, once it has one. The actor receives it in <see cref="ReplicaMessage.Begin"/>. This property belongs to the keyspace.</summary>
     public ReplicationCursor? Cursor { get; set; }
 
     /// <summary>The address and port under which the replica is known.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What the replica understands. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
+    /// <summary>The replica's dialect. The keyspace sets it before <see cref="ReplicaMessage.Begin"/>.</summary>
     public Dialect Dialect { get; set; }
 
     /// <summary>Forty random characters that end the snapshot.</summary>
@@ -47,7 +44,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     /// <summary>The time of the last <see cref="NoteAck"/>; null if there was none since the last call.</summary>
     public long? TakeAck() => Interlocked.Exchange(ref _ackedAtMs, long.MinValue) is var atMs and not long.MinValue ? atMs : null;
 
-    /// <summary>Other rules hold from now on.</summary>
+    /// <summary>Applies new link settings.</summary>
     public void Change(ReplicaSettings settings)
     {
         Session.Settings = settings;
@@ -55,7 +52,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
             cursor.LagMax = settings.LagHardMax;
     }
 
-    /// <summary>The stream has grown. Returns whether the actor must be told: only once until it has looked.</summary>
+    /// <summary>Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="Look"/>.</summary>
     public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
     /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
@@ -66,12 +63,12 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
         Connection.Send(output);
     }
 
-    /// <summary>The actor is about to look. A full fence: after a plain write it could read the stream's old end while <see cref="TryWake"/> still sees the flag.</summary>
+    /// <summary>Clears the wake flag before the actor reads the stream. This needs a full fence: after a plain write the actor could read the stream's old end while <see cref="TryWake"/> still sees the flag.</summary>
     public void Look() => Interlocked.Exchange(ref _isAwake, 0);
 }
 
 /// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
-/// <param name="Asked">The history that the replica has; none for nothing.</param>
-/// <param name="Offset">How much of it the replica has.</param>
+/// <param name="Asked">The replica's replication id; none if it has no history.</param>
+/// <param name="Offset">The replica's offset.</param>
 /// <param name="IsTakeover">The replica has handed its role to this node, and would take it back after an error.</param>
 internal sealed record WaitingSync(ReplicationId Asked, long Offset, bool IsTakeover);

@@ -4,20 +4,16 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Feeds one attached replica, first with the snapshot if it needs one, then with the stream from
-/// its own place in it. It runs beside the keyspace, asks it for the next piece of the snapshot when the network can take more, and hands the
-/// network more of the stream only when that has taken the last piece; so a replica that reads slowly or not at all holds up nobody.
-/// </summary>
+/// <summary>Sends one attached replica the snapshot, if it needs one, and then the stream from its offset. It runs outside the keyspace. It requests the next piece of the snapshot only when the socket can take more, and queues more of the stream only when the last piece is sent. So a slow or stalled replica delays no other.</summary>
 internal sealed class ReplicaFeeder
 {
     /// <summary>Bytes handed to the network at a time.</summary>
     private const int PieceMax = 256 * 1024;
 
-    /// <summary>Unsent bytes from which on no more of the snapshot is asked for until the network has taken them.</summary>
+    /// <summary>While at least this many bytes are unsent, no more of the snapshot is requested.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
-    /// <summary>Keeps <see cref="TrySendHere"/> out while the actor is at work.</summary>
+    /// <summary>Excludes <see cref="TrySendHere"/> while the actor handles a message.</summary>
     private readonly Lock _gate = new();
     private readonly Machine _machine;
     private readonly ReplicaFeed _feed;
@@ -39,9 +35,9 @@ internal sealed class ReplicaFeeder
     private long _snapshotBytes;
     private long _takenBefore;
 
-    /// <param name="feed">What to feed the replica with.</param>
+    /// <param name="feed">The state shared with the keyspace.</param>
     /// <param name="replicas">The keyspace's side, which is reached only by messages.</param>
-    /// <param name="directory">Where temporary files may be.</param>
+    /// <param name="directory">The directory for temporary files.</param>
     /// <param name="context">The node.</param>
     /// <param name="actor">The actor that runs this.</param>
     public ReplicaFeeder(ReplicaFeed feed, AttachedReplicas replicas, string directory, ReplicationContext context, ILinkActor actor) =>
@@ -145,7 +141,7 @@ internal sealed class ReplicaFeeder
         Pump();
     }
 
-    /// <summary>A replica that does not understand end marks must be told the length first, so it gets the snapshot when that is complete.</summary>
+    /// <summary>A replica that does not understand end marks needs the length first, so its snapshot is sent only when it is complete.</summary>
     private void BeginSnapshot()
     {
         if (_feed.Session.Handshake.UnderstandsEndMark)
@@ -202,10 +198,10 @@ internal sealed class ReplicaFeeder
         Step(ReplicaInput.SnapshotSent.Instance);
     }
 
-    /// <summary>Whether more of the snapshot should be given to the network; if not, it will say when.</summary>
+    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.Drained"/> follows when it can.</summary>
     private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
-    /// <summary>Does something with the spooled snapshot. False if the disk does not let it: then the replica has to come again.</summary>
+    /// <summary>Runs an operation on the spooled snapshot. On a disk error it closes the connection and returns false; the replica must reconnect.</summary>
     private bool Spools(Action act)
     {
         try
@@ -224,8 +220,7 @@ internal sealed class ReplicaFeeder
 
     private void AskForPiece()
     {
-        // Other threads get the processor here, where nobody waits for this one. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every client would wait
-        // for milliseconds.
+        // Yield here, where no client waits for this thread. Otherwise the system would preempt it in the middle of a piece, on the keyspace's turn, and every client would wait for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaWork.NextPiece(_replicas, _feed));
@@ -281,7 +276,7 @@ internal sealed class ReplicaFeeder
                 _keyspace.Post(new ReplicaWork.StateChanged(_replicas, _feed, changed.State));
                 break;
             case ReplicaEffect.Acknowledged:
-                // The keyspace has seen it first: it is where REPLCONF ACK arrives.
+                // Nothing to do: REPLCONF ACK arrives at the keyspace, which has already recorded it.
                 break;
             case ReplicaEffect.Close close:
                 Close(close);
@@ -336,14 +331,14 @@ internal sealed class ReplicaFeeder
         return true;
     }
 
-    /// <summary>True if the network still has something to take; then <see cref="ReplicaMessage.Drained"/> will come.</summary>
+    /// <summary>True if some bytes are still unsent. <see cref="ReplicaMessage.Drained"/> then follows.</summary>
     private bool WaitsForNetwork()
     {
         if (_feed.Connection.UnsentBytes == 0)
             return false;
         Volatile.Write(ref _awaitsDrain, 1);
 
-        // It may have drained before the flag was up.
+        // The connection may have drained before the flag was set.
         return _feed.Connection.UnsentBytes > 0 || Interlocked.Exchange(ref _awaitsDrain, 0) == 0;
     }
 }

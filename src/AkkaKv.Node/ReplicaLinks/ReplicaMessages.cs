@@ -3,17 +3,17 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What the keyspace tells the actor of a replica.</summary>
+/// <summary>A message to the actor that feeds a replica.</summary>
 internal abstract record ReplicaMessage
 {
     private ReplicaMessage()
     {
     }
 
-    /// <summary>What the replica gets, and its place in the stream: at once if it continues, otherwise when its snapshot begins.</summary>
+    /// <summary>The decision on the replica's PSYNC, and its cursor on the stream. Sent at once for a partial resynchronisation, otherwise when the snapshot begins.</summary>
     internal sealed record Begin(ReplicaInput.Decided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
-    /// <summary>The replica gets this error instead.</summary>
+    /// <summary>The replica's PSYNC is refused with this error.</summary>
     internal sealed record Refuse(string Error) : ReplicaMessage;
 
     /// <summary>There is more in the stream.</summary>
@@ -22,13 +22,13 @@ internal abstract record ReplicaMessage
         public static readonly Wake Instance = new();
     }
 
-    /// <summary>The next bytes of the snapshot, which was asked for them.</summary>
+    /// <summary>The next piece of the snapshot, as the actor has requested.</summary>
     internal sealed record Piece(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
 
     /// <summary>The replica has confirmed the stream up to this offset.</summary>
     internal sealed record Acked(long Offset) : ReplicaMessage;
 
-    /// <summary>The network has taken everything that was queued.</summary>
+    /// <summary>All queued bytes have been sent.</summary>
     internal sealed record Drained : ReplicaMessage
     {
         public static readonly Drained Instance = new();

@@ -9,13 +9,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What replicas say to their master: PSYNC, SYNC and REPLCONF; and the master's one question, REPLCONF GETACK.</summary>
+/// <summary>Handles the commands that replicas send their master (PSYNC, SYNC, REPLCONF), and the master's REPLCONF GETACK.</summary>
 internal sealed class ReplicaRequests(
     ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterGuard guard, ReplicationRole role, PlannedFailover failover)
 {
     private bool _hasAcknowledgements;
 
-    /// <summary>Whether a replica has confirmed something since this was asked last.</summary>
+    /// <summary>Whether a replica has confirmed an offset since the last call.</summary>
     public bool TakeAcknowledgements()
     {
         var had = _hasAcknowledgements;
@@ -23,7 +23,7 @@ internal sealed class ReplicaRequests(
         return had;
     }
 
-    /// <summary>PSYNC id offset, or SYNC: the replica wants to continue, or everything.</summary>
+    /// <summary>PSYNC id offset, or SYNC: the replica requests a partial or a full resynchronisation.</summary>
     public void Synchronize(ClientSession session, in Arguments request)
     {
         if (session.Kind == SessionKind.Replica)
@@ -63,7 +63,7 @@ internal sealed class ReplicaRequests(
         replicas.Begin(session, asked, offset, isOldForm, isTakeover: request.Count > 3);
     }
 
-    /// <summary>REPLCONF option value …: an introduction, or a confirmation, which gets no reply.</summary>
+    /// <summary>REPLCONF option value …: a handshake option, or a confirmation, which gets no reply.</summary>
     public void Configure(ClientSession session, in Arguments request)
     {
         if (request.Count % 2 == 0)
@@ -111,10 +111,10 @@ internal sealed class ReplicaRequests(
         session.Reply.SimpleString(Encoding.ASCII.GetBytes(handshake.Answer));
     }
 
-    /// <summary>An offset as replicas and masters write it.</summary>
+    /// <summary>Parses a replication offset.</summary>
     private static bool TryRead(ReadOnlySpan<byte> text, out long number) => Utf8Parser.TryParse(text, out number, out var used) && used == text.Length;
 
-    /// <summary>PSYNC … FAILOVER: the master gives its role to this replica, which takes it. Returns why not, or null. Other requests change nothing.</summary>
+    /// <summary>PSYNC … FAILOVER: promotes this replica at its master's request. Returns why it refuses, or null. Does nothing for other requests.</summary>
     private string? TakeOver(ClientSession session, in Arguments request)
     {
         if (request.Count < 4 || !Ascii.EqualsIgnoreCase(request[3], "failover"u8))

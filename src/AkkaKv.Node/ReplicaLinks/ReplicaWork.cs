@@ -12,7 +12,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
 
     public abstract void Execute(KeyspaceTurn turn);
 
-    /// <summary>INFO shows another state from now on.</summary>
+    /// <summary>The replica's state, as INFO shows it, has changed.</summary>
     internal sealed class StateChanged(AttachedReplicas replicas, ReplicaFeed feed, ReplicaState state) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.ChangeState(feed, state);
@@ -24,7 +24,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
         public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
     }
 
-    /// <summary>A Redis was asked what it understands.</summary>
+    /// <summary>The probe for a Redis replica's dialect has finished.</summary>
     internal sealed class DialectFound(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, WaitingSync request) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
@@ -36,7 +36,7 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
         public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
     }
 
-    /// <summary>An abandoned snapshot is not yet at its end.</summary>
+    /// <summary>Continues the cleanup of an abandoned snapshot.</summary>
     internal sealed class ClearSnapshot(AttachedReplicas replicas, SnapshotDump snapshot) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Clear(snapshot);

@@ -4,7 +4,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What all parts of replication use of their data node.</summary>
+/// <summary>The services of the data node that all parts of replication share.</summary>
 /// <param name="engine">Returns the node's engine. The engine is built from replication, so no constructor may ask for it.</param>
 /// <param name="actors">Starts the actors of the links.</param>
 /// <param name="machine">The node's machine.</param>

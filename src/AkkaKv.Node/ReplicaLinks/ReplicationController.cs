@@ -35,12 +35,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly ReplicationParameters _parameters;
 
     /// <param name="settings">The node's settings.</param>
-    /// <param name="inForce">The same with the changes of CONFIG SET.</param>
+    /// <param name="inForce">The current settings, including changes by CONFIG SET.</param>
     /// <param name="tls">The certificates of the node's links.</param>
     /// <param name="traffic">Counts the node's bytes, those from its master included.</param>
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
     /// <param name="context">The node.</param>
-    /// <param name="listener">Hears of what happens.</param>
+    /// <param name="listener">Receives replication events.</param>
     public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, Fence? fence, ReplicationContext context, IReplicationListener listener)
     {
         (_context, _listener, _fence, _fromMaster) = (context, listener, fence, new TrafficCounters(traffic));
@@ -67,7 +67,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The node's part in the quorum of its shard.</summary>
     public ShardQuorum Quorum { get; }
 
-    /// <summary>What this node says about its cluster; see <see cref="ClusterIds"/>.</summary>
+    /// <summary>The cluster id that this node reports; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId
     {
         get => _guard.ClusterId;
@@ -136,7 +136,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>Whether the stream is kept for replicas, present ones or some that may come back.</summary>
     public bool IsStreamKept => _history.Buffer.IsActive;
 
-    /// <summary>Whether there is a replica that could take this master's place.</summary>
+    /// <summary>Whether this master has an online replica that could replace it.</summary>
     public bool HasSuccessor => !IsReplica && !_failover.IsUnderWay && _replicas.Roster.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
 
     bool IQuorumHost.HasKeys
@@ -183,7 +183,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>A turn begins: finds out whether this master may write in it.</summary>
     public void BeginTurn() => _role.LookAtRight();
 
-    /// <summary>The turn ends: what it has produced goes out.</summary>
+    /// <summary>Ends a turn: delivers its events and sends the new part of the stream.</summary>
     public void EndTurn(long nowMs)
     {
         if (_stream.WantsAcknowledgements && _failover.MayAskForConfirmation())
@@ -203,7 +203,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
     public void WakeObservers() => _replicas.WakeObservers();
 
-    /// <summary>The turn ends: the append-only file has everything up to this offset; null: there is none.</summary>
+    /// <summary>At the end of a turn, records the offset that the append-only file has reached (null: no file) and its durability level.</summary>
     public void SetKept((long? Offset, KeptBy By) kept)
     {
         if (!Quorum.IsOn)
@@ -212,7 +212,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master.SetKept(kept.Offset);
     }
 
-    /// <summary>The turn ends: the node's own disk has everything up to this offset; null: it has no append-only file.</summary>
+    /// <summary>At the end of a turn, records the fsynced offset; null without an append-only file.</summary>
     public void SetFsynced(long? offset) => _master.SetFsynced(offset);
 
     /// <summary>To be called several times a second.</summary>
@@ -222,7 +222,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _replicas.ObserverSyncs.Cron();
         Quorum.Cron();
 
-        // The offset must stand still for a replica to have everything; a PING would move it.
+        // During a failover the offset must not move, or the target could not catch up. A PING would move it.
         if (!_failover.IsUnderWay && _right.IsGranted)
             _stream.Cron();
     }
@@ -236,13 +236,13 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="MasterRight.GiveBack"/>
     public void GiveLeaseBack() => _right.GiveBack();
 
-    /// <summary>The node stops, and its disk has everything.</summary>
+    /// <summary>Records a clean shutdown. All data are on the disk.</summary>
     public void Ended() => Quorum.Ended(HasPlace ? StreamDatabase : 0);
 
-    /// <summary>The history and offset of the present data, for an RDB file; null: nothing could continue from there.</summary>
+    /// <summary>The replication position of the current data, for an RDB file; null if no partial resynchronisation could start from it.</summary>
     public RdbReplicationFacts? GetHistory() => HasPlace ? new RdbReplicationFacts(StreamDatabase, _history.Id.ToString(), _history.Offset) : null;
 
-    /// <summary>The same for the append-only file, which notes it only in a shard with a quorum.</summary>
+    /// <summary>The replication position to record in the append-only file; null without a quorum, or if no partial resynchronisation could start from it.</summary>
     public AofPlace? GetPlace() => Quorum.IsOn && HasPlace ? new AofPlace(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
 
     /// <inheritdoc cref="ReplicationParameters.AddEffects"/>
@@ -311,6 +311,6 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 
-    /// <summary>A master selects a database anew after a snapshot. A replica passes its master's stream on, which does not.</summary>
+    /// <summary>A master sends a new SELECT after a snapshot. A replica forwards its master's stream, which has none there.</summary>
     private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
 }

@@ -4,16 +4,16 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>What INFO, ROLE and the metrics say about replication.</summary>
+/// <summary>Builds the replication facts for INFO, ROLE and the metrics.</summary>
 internal static class ReplicationReport
 {
     /// <summary>Puts the facts together; to be called on the keyspace's turn.</summary>
-    /// <param name="history">The node's place in the history.</param>
-    /// <param name="replicas">Those that follow it.</param>
+    /// <param name="history">The node's replication history.</param>
+    /// <param name="replicas">The node's attached replicas.</param>
     /// <param name="master">The master that it follows; null for a master.</param>
-    /// <param name="mayDiffer">Its data may differ from that master's.</param>
+    /// <param name="mayDiffer">Whether the node's data may differ from its master's.</param>
     /// <param name="fence">The lease by which it writes; null for a replica, or where none is needed.</param>
-    /// <param name="failover">A failover that the node was asked for.</param>
+    /// <param name="failover">The state of a planned failover.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     public static ReplicationFacts Create(
         ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, Fence? fence, PlannedFailoverState failover, long now)

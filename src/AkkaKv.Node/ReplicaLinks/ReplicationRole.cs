@@ -19,7 +19,7 @@ internal sealed class ReplicationRole(
 
     private bool IsReplica => master.IsFollowing;
 
-    /// <summary>Takes the configured role. The listener is not told: the node's first report says it.</summary>
+    /// <summary>Takes the configured role. The listener is not notified, because the node's first report includes the role.</summary>
     public void Start()
     {
         if (access.ConfiguredMaster is { } configured)
@@ -35,10 +35,7 @@ internal sealed class ReplicationRole(
         master.Release();
     }
 
-    /// <summary>
-    /// The loaded data stand at this offset of a history; without an id they begin a new one. A replica asks its master to continue from there. A master keeps the history until
-    /// <see cref="ConfirmMaster"/>, because it may yet be told to follow another node.
-    /// </summary>
+    /// <summary>Restores the replication id and offset of the loaded data; without an id they begin a new history. A replica asks its master to resync from there. A master keeps the id until <see cref="ConfirmMaster"/>, because it may still be ordered to follow another node.</summary>
     public void Restore(ReplicationId? id, long offset, int streamDatabase)
     {
         history.Restore(id ?? context.NewId(), offset);
@@ -94,7 +91,7 @@ internal sealed class ReplicationRole(
         context.Log.Info("MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
         if (master.Session.Failed.Any)
         {
-            // Others have executed what this node could not: they would go on with data that are not their master's.
+            // Other replicas have executed the commands that failed here. After a partial resynchronisation their data would differ from this master's.
             context.Log.Warning("This node could not execute all commands of its former master. Its data count from now on, and whoever follows it gets everything anew");
             master.Session.Failed.Forget();
             history.StartAnew(context.NewId());
@@ -105,7 +102,7 @@ internal sealed class ReplicationRole(
         listener.StatusChanged();
     }
 
-    /// <summary>Has the engine look at its waiting clients when the turn ends. It cannot do so within a command, because those clients execute commands.</summary>
+    /// <summary>Makes the engine recheck its blocked clients at the end of the turn. It cannot do so within a command, because those clients execute commands.</summary>
     public void NoteChange() => _hasChanged = true;
 
     /// <summary>Whether a change was noted since the last call.</summary>

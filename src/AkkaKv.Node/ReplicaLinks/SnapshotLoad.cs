@@ -26,13 +26,13 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The offset of that history at the moment of the snapshot.</summary>
     public long Offset { get; }
 
-    /// <summary>The epoch of the master that gives it; see <see cref="UpstreamEffect.BeginLoad.MasterEpoch"/>.</summary>
+    /// <summary>The epoch of the master that sends the snapshot; see <see cref="UpstreamEffect.BeginLoad.MasterEpoch"/>.</summary>
     public long MasterEpoch { get; init; }
 
-    /// <summary>What is loaded so far.</summary>
+    /// <summary>The keys loaded so far.</summary>
     public Store Store { get; }
 
-    /// <summary>The database that the stream has selected behind the snapshot.</summary>
+    /// <summary>The database that the stream has selected after the snapshot.</summary>
     public int StreamDatabase => Math.Max(_loader.StreamDatabase, 0);
 
     /// <summary>The members of the master's quorum at the moment of the snapshot; empty if it does not name any.</summary>
@@ -71,7 +71,7 @@ internal sealed class SnapshotLoad : IDisposable
         }
     }
 
-    /// <summary>Nothing more will come; returns what is missing, or null.</summary>
+    /// <summary>Ends the load after the last byte. Returns the error if the snapshot is incomplete or unusable, or null.</summary>
     public string? Complete()
     {
         try

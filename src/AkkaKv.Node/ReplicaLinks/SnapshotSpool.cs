@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The whole snapshot for a replica that must be told its length before it gets any of it. It may be as large as the data, so it waits in a file. The file loses its name
-/// as soon as it is open: nothing is left behind, however the process ends.
-/// </summary>
+/// <summary>Buffers the whole snapshot for a replica that needs its length in advance. The snapshot may be as large as the data, so it goes to a file. The file is unlinked as soon as it is open, so nothing is left behind however the process ends.</summary>
 internal sealed class SnapshotSpool : IDisposable
 {
     private const int PieceLength = 256 * 1024;
@@ -16,9 +13,9 @@ internal sealed class SnapshotSpool : IDisposable
 
     /// <param name="disk">The disk.</param>
     /// <param name="directory">Where the file is made.</param>
-    /// <param name="number">A number that no other one has.</param>
-    /// <exception cref="IOException">It cannot be made.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <param name="number">A unique number for the file's name.</param>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public SnapshotSpool(IDisk disk, string directory, long number)
     {
         disk.CreateDirectory(directory);
@@ -31,7 +28,7 @@ internal sealed class SnapshotSpool : IDisposable
     /// <summary>Bytes of the snapshot so far.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Whether everything was read again.</summary>
+    /// <summary>Whether the whole snapshot has been read back.</summary>
     public bool IsAtEnd => _readBytes == Length;
 
     /// <summary>Adds the next piece, which is empty afterwards.</summary>

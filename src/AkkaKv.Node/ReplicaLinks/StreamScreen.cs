@@ -34,7 +34,7 @@ internal sealed class StreamScreen(Dialect dialect)
     private byte _lineKind;
     private long _number;
 
-    // The argument that is being read: its place in the command, its length, and how much of it and its line end is still to come.
+    // The argument being read: its position in the command, its length, and how many of its bytes, including the line end, are still to come.
     private int _index;
     private long _length;
     private long _left;
@@ -117,7 +117,7 @@ internal sealed class StreamScreen(Dialect dialect)
         (_index, _wordLength) = (_index + 1, 0);
     }
 
-    /// <summary>Judges a payload by its type, which is in its first bytes, and by the low byte of the version in its footer.</summary>
+    /// <summary>Checks a RESTORE payload by its type, which is in its first bytes, and by the low byte of the version in its footer.</summary>
     private void ReadPayload(ReadOnlySpan<byte> content, long offset)
     {
         var versionAt = _length - FooterLength - offset;
@@ -134,7 +134,7 @@ internal sealed class StreamScreen(Dialect dialect)
         }
     }
 
-    /// <summary>Collects an argument of FUNCTION LOAD or RESTORE, and judges it at its end.</summary>
+    /// <summary>Collects an argument of FUNCTION LOAD or RESTORE, and checks it when it is complete.</summary>
     private void ReadLibraries(ReadOnlySpan<byte> content)
     {
         (_libraries ??= []).AddRange(content);

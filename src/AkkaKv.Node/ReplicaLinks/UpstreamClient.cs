@@ -88,7 +88,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         }
     }
 
-    /// <summary>After a defect the connection's state is unknown: it is closed, and the same master is dialled again.</summary>
+    /// <summary>After an unexpected exception the connection's state is unknown, so this closes it and reconnects to the same master.</summary>
     public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after a defect"));
 
     /// <summary>The actor has stopped.</summary>
@@ -98,7 +98,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         _connects.Close();
     }
 
-    /// <summary>Closes the link, and follows nobody from now on.</summary>
+    /// <summary>Closes the link and stops following the master.</summary>
     private void Leave()
     {
         if (_link is not null)
@@ -167,13 +167,13 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
 
     private void OnAdopted(UpstreamMessage.Adopted adopted)
     {
-        // This may be a thread that serves clients.
+        // Free the old data on a worker, because this thread may serve clients.
         _machine.Workers.Run(adopted.Old.Dispose);
         if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
             return;
         Step(UpstreamInput.LoadCompleted.Instance);
 
-        // While it receives, the buffer belongs to the socket's thread.
+        // During a receive, the buffer belongs to the socket's thread.
         if (_connection is { } connection && !_isReceiving)
             Advance(connection);
     }
@@ -184,7 +184,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         Step(UpstreamInput.Tick.Instance);
     }
 
-    /// <summary>Goes on with what was received: gives it to the link, or as commands to the keyspace, and then receives more.</summary>
+    /// <summary>Processes the received bytes: passes them to the link, or as commands to the keyspace, and then receives more.</summary>
     private void Advance(MasterConnection connection)
     {
         while (connection == _connection && connection.Unread.Length > 0 && !_keyspaceHasBuffer)
@@ -213,7 +213,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         connection.Resume(_link?.State == UpstreamState.Streaming);
     }
 
-    /// <summary>Tells the keyspace the complete commands; false if there is none yet, or the stream is damaged.</summary>
+    /// <summary>Posts the complete commands to the keyspace. Returns false if there is none yet, or the stream is damaged.</summary>
     private bool GiveCommands(MasterConnection connection)
     {
         if (connection.ParseCommands() is { } problem)
@@ -349,7 +349,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         return true;
     }
 
-    /// <summary>Each confirmation puts the deadline off. A timer that comes too early costs less than a new one each time.</summary>
+    /// <summary>Arms the timer only for an earlier deadline. Each confirmation postpones the deadline, and a timer that fires early costs less than a new one each time.</summary>
     private void ArmTimer()
     {
         var deadline = _link!.NextDeadline;
@@ -359,7 +359,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
     }
 
-    /// <summary>Lets INFO see how the link is; while bytes pour in, only now and then.</summary>
+    /// <summary>Publishes the link's state for INFO: at once after a change, otherwise only periodically.</summary>
     private void ShowView(bool hasChanged)
     {
         if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)

@@ -12,13 +12,13 @@ internal abstract class UpstreamWork(FollowedMaster master, int generation) : IK
 
     public abstract void Execute(KeyspaceTurn turn);
 
-    /// <summary>Where to continue, once everything told before is done.</summary>
+    /// <summary>Asks for the position to resync from, after all earlier messages have been handled.</summary>
     internal sealed class AskPosition(FollowedMaster master, int generation) : UpstreamWork(master, generation)
     {
         public override void Execute(KeyspaceTurn turn) => Master.TellPosition(Generation);
     }
 
-    /// <summary>The master lets this node continue, under this id.</summary>
+    /// <summary>The master has accepted a partial resynchronisation under this replication id.</summary>
     internal sealed class Continue(FollowedMaster master, int generation, ReplicationId id) : UpstreamWork(master, generation)
     {
         public override void Execute(KeyspaceTurn turn) => Master.Continue(Generation, id);
@@ -36,14 +36,14 @@ internal abstract class UpstreamWork(FollowedMaster master, int generation) : IK
         public override void Execute(KeyspaceTurn turn) => Master.AnswerFailover(Generation, accepted);
     }
 
-    /// <summary>The stream flows, or has stopped.</summary>
+    /// <summary>The link to the master has gone up or down.</summary>
     internal sealed class LinkChanged(FollowedMaster master, int generation, bool isUp) : UpstreamWork(master, generation)
     {
         public override void Execute(KeyspaceTurn turn) => Master.ChangeLink(Generation, isUp, turn.NowMs);
     }
 }
 
-/// <summary>Commands from the master's stream, executed on the keyspace's turn. One object per link, told again for each batch.</summary>
+/// <summary>Commands from the master's stream, executed on the keyspace's turn. Each link has one instance, which is posted again for each batch.</summary>
 internal sealed class AppliedCommands(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
 {
     /// <summary>The offset up to which the stream is applied, after the batch.</summary>

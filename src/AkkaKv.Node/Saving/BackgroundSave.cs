@@ -4,10 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// One BGSAVE: makes pieces of the RDB on the keyspace's turn, between the requests, and has them written on another thread. It is the message
-/// by which it goes on.
-/// </summary>
+/// <summary>One BGSAVE. It serialises pieces of the RDB on the keyspace's turn, between requests, and another thread writes them. It posts itself to the keyspace to continue.</summary>
 internal sealed class BackgroundSave : IKeyspaceWork
 {
     private readonly SnapshotDump _dump;
@@ -21,9 +18,9 @@ internal sealed class BackgroundSave : IKeyspaceWork
 
     /// <param name="machine">Gives the clock and the workers.</param>
     /// <param name="dump">The RDB.</param>
-    /// <param name="file">Where it goes.</param>
+    /// <param name="file">The file to write.</param>
     /// <param name="keyspace">The keyspace's mailbox.</param>
-    /// <param name="changes">How many changes the data had had when the snapshot began.</param>
+    /// <param name="changes">The keyspace's change count when the snapshot began.</param>
     /// <param name="finished">Called on the keyspace's turn at the end, with what went wrong or null.</param>
     public BackgroundSave(Machine machine, SnapshotDump dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
@@ -32,13 +29,13 @@ internal sealed class BackgroundSave : IKeyspaceWork
         _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new Written(this, error)));
     }
 
-    /// <summary>How many changes the data had had when the snapshot began.</summary>
+    /// <summary>The keyspace's change count when the snapshot began.</summary>
     public long Changes { get; }
 
-    /// <summary>Whether it was told to end without a file.</summary>
+    /// <summary>Whether the save was cancelled.</summary>
     public bool IsCancelled { get; private set; }
 
-    /// <summary>Since when it runs.</summary>
+    /// <summary>How long the save has been running.</summary>
     public TimeSpan Elapsed => _clock.Since(_startedAt);
 
     /// <summary>Keys written so far.</summary>
@@ -47,21 +44,21 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <summary>Keys to be written.</summary>
     public long KeysTotal => _dump.KeysTotal;
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts the save.</summary>
     public void Start()
     {
         _writer.Start();
         GoOn();
     }
 
-    /// <summary>It is not going to begin.</summary>
+    /// <summary>Discards a save that was never started.</summary>
     public void Drop()
     {
         IsCancelled = true;
         Abandon();
     }
 
-    /// <summary>The file is not wanted any more: the old one stays.</summary>
+    /// <summary>Cancels the save. The old file stays.</summary>
     public void Cancel()
     {
         if (IsCancelled)
@@ -75,7 +72,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <inheritdoc/>
     public void Execute(KeyspaceTurn turn)
     {
-        // Abandoned while it was on its way to itself, it comes a second time.
+        // If the save was abandoned while its message was queued, the message arrives twice.
         if (_isCleared)
             return;
         if (_isAbandoned || _dump.IsComplete)
@@ -104,7 +101,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)
         {
-            // After an error the rest of the snapshot is of no use to anybody.
+            // After an error the rest of the snapshot is useless.
             if (error is not null && !save._isAbandoned && !save._dump.IsComplete)
                 save.Abandon();
             save._finished(save, error);

@@ -3,16 +3,13 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// What a starting node does about data files that are damaged. If the other members of its quorum show that they have every acknowledged write, it moves the files aside and starts like a node
-/// with a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start. It runs beside the keyspace.
-/// </summary>
+/// <summary>Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside and starts as if it had a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start. Runs outside the keyspace.</summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="files">The node's files.</param>
 /// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
-/// <param name="shard">Tells what is known of the shard now, on any thread.</param>
+/// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks the other members.</param>
-/// <param name="log">Where to say what happens.</param>
+/// <param name="log">The log.</param>
 internal sealed class DamagedFiles(Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShard> shard, MemberInfo others, ILog log)
 {
     private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that increment at the named offset.";
@@ -20,7 +17,7 @@ internal sealed class DamagedFiles(Machine machine, DataFiles files, QuorumRepor
     /// <summary>Moves the files aside if the shard can do without them.</summary>
     /// <param name="damage">What is wrong with the files.</param>
     /// <param name="done">Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.</param>
-    /// <param name="cancellation">The node is to stop.</param>
+    /// <param name="cancellation">Cancelled when the node is stopping.</param>
     public void MoveAside(string damage, Action<string?> done, CancellationToken cancellation)
     {
         if (quorum is null)

@@ -8,10 +8,10 @@ namespace AkkaKv.Node.Saving;
 /// <summary>Data that are loaded from files when a node starts, into a store of their own.</summary>
 internal interface IDataLoad : IDisposable
 {
-    /// <summary>What is loaded so far.</summary>
+    /// <summary>The keys loaded so far.</summary>
     Store Store { get; }
 
-    /// <summary>What INFO shows of it; any thread may ask.</summary>
+    /// <summary>The progress of the load, for INFO. Safe from any thread.</summary>
     LoadingFacts Facts { get; }
 
     /// <summary>Keys loaded.</summary>
@@ -26,7 +26,7 @@ internal interface IDataLoad : IDisposable
     /// <summary>The search indexes.</summary>
     IndexSet Indexes { get; }
 
-    /// <summary>Modules whose data were passed over.</summary>
+    /// <summary>The modules whose data were skipped.</summary>
     IReadOnlyList<string> SkippedModules { get; }
 
     /// <summary>The replication history that the data belong to, if the files say so.</summary>
@@ -36,6 +36,6 @@ internal interface IDataLoad : IDisposable
     bool IsDamaged { get; }
 
     /// <summary>Loads everything on this thread; returns what is wrong, or null.</summary>
-    /// <exception cref="OperationCanceledException">Nobody wants the data any more; the files are as they were.</exception>
+    /// <exception cref="OperationCanceledException">The load was cancelled. The files are unchanged.</exception>
     string? Load(CancellationToken cancellation = default);
 }

@@ -11,12 +11,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// Saving of a node's data to its RDB file: by command, by save points, at the end. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Saves a node's data to its RDB file: on command, at save points and at shutdown. Used on the keyspace's turn.</summary>
 internal sealed class NodePersistence
 {
-    /// <summary>As in Redis: after a save that failed the next one waits so long.</summary>
+    /// <summary>The delay before the next save after a failed one, as in Redis.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly SavingContext _context;
@@ -60,16 +58,16 @@ internal sealed class NodePersistence
     /// <summary>Whether a wrong checksum of a file is an error.</summary>
     public bool VerifiesChecksum => _checksum;
 
-    /// <summary>False while the data are not what the file should have: nothing is saved then.</summary>
+    /// <summary>False until the data are loaded. Nothing is saved before that.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>What was loaded at the start.</summary>
+    /// <summary>The numbers of keys loaded, and skipped as expired, at the start.</summary>
     public (long Keys, long Expired) Loaded { get; set; }
 
-    /// <summary>What the access clocks of keys mean now.</summary>
+    /// <summary>Converts between access clocks and the RDB's LRU or LFU data, as of now.</summary>
     public KeyUse KeyUse => Engine.KeyUseAt(_context.UnixMs);
 
-    /// <summary>Whether writes are to be refused because saving fails and the user wants to know.</summary>
+    /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
 
     /// <summary>The state of saving, for INFO.</summary>
@@ -135,10 +133,7 @@ internal sealed class NodePersistence
         return result;
     }
 
-    /// <summary>
-    /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files stay in
-    /// place. Returns what went wrong, or null; after an error the caller must not destroy the data.
-    /// </summary>
+    /// <summary>Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.</summary>
     /// <param name="reason">Why, as a clause for the log: "the node is about to load the data of ...".</param>
     /// <param name="keepsAppending">
     /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then copied, not linked.
@@ -158,7 +153,7 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <summary>The node ends. Returns why that would lose data, or null.</summary>
+    /// <summary>Saves at shutdown. Returns why stopping now would lose data, or null.</summary>
     /// <param name="save">Whether to save; null: if there are save points.</param>
     public string? SaveAtEnd(bool? save)
     {
@@ -171,7 +166,7 @@ internal sealed class NodePersistence
         return SaveNow();
     }
 
-    /// <summary>DEBUG RELOAD: saves, and loads what was saved in the place of the data or beside them. Returns what went wrong, or null.</summary>
+    /// <summary>DEBUG RELOAD: saves, and loads the file instead of the data or in addition to them. Returns what went wrong, or null.</summary>
     public string? Reload(ReloadOptions options)
     {
         if (Running is not null)
@@ -192,7 +187,7 @@ internal sealed class NodePersistence
         return store;
     }
 
-    /// <summary>All data were removed: a save that runs would bring them back, and so would the file, where saving is configured.</summary>
+    /// <summary>Called after all data were flushed. Cancels a running save and, if save points are set, saves now: otherwise either file would bring the data back.</summary>
     public void DataSetFlushed()
     {
         Running?.Cancel();
@@ -245,7 +240,7 @@ internal sealed class NodePersistence
         return null;
     }
 
-    /// <summary>Says where the file is from now on; a save that runs ends where it began.</summary>
+    /// <summary>Sets the path of the RDB file. A running save keeps its old path.</summary>
     [MemberNotNull(nameof(_directory), nameof(_fileName), nameof(_file), nameof(_backgroundFile))]
     private void Place(string directory, string fileName)
     {
@@ -259,7 +254,7 @@ internal sealed class NodePersistence
         _lastTryAt = _clock.Nanoseconds;
         if (Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
-            // They end by themselves; a client that wants a save gets it then.
+            // Too many snapshots are running. A scheduled save begins when one of them has ended.
             return false;
         }
 
@@ -298,7 +293,7 @@ internal sealed class NodePersistence
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The client is told; writes are refused only for what fails unseen, in the background.
+            // The client gets the error. Only a failed background save, which no client sees, causes writes to be refused.
             _file.Discard();
             _log.Error("Saving to {0} failed: {1}", _file.FilePath, e.Message);
             return e.Message;
@@ -306,7 +301,7 @@ internal sealed class NodePersistence
     }
 
     /// <param name="snapshot">What to write.</param>
-    /// <param name="isInCommand">The running command is not in the replication stream yet: the data belong to no offset.</param>
+    /// <param name="isInCommand">Whether a command is running. It is not in the replication stream yet, so the data match no offset.</param>
     private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {
         var preamble = new RdbPreamble(

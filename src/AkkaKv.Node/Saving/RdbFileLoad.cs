@@ -25,10 +25,10 @@ internal sealed class RdbFileLoad : IDataLoad
 
     /// <param name="machine">The node's machine.</param>
     /// <param name="file">The file, which exists.</param>
-    /// <param name="store">Where to, empty.</param>
-    /// <param name="use">What becomes of what the file says about the use of keys.</param>
+    /// <param name="store">The empty store to load into.</param>
+    /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
-    /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the file's history: masters do it.</param>
+    /// <param name="dropExpired">Whether expired keys are skipped, as masters do. They are loaded anyway if the file has a replication history.</param>
     public RdbFileLoad(Machine machine, RdbFile file, Store store, IKeyUse use, bool verifyChecksum, bool dropExpired)
     {
         (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
@@ -37,10 +37,10 @@ internal sealed class RdbFileLoad : IDataLoad
         _reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = verifyChecksum });
     }
 
-    /// <summary>What is loaded so far.</summary>
+    /// <summary>The keys loaded so far.</summary>
     public Store Store { get; }
 
-    /// <summary>What INFO shows of it.</summary>
+    /// <summary>The progress of the load, for INFO.</summary>
     public LoadingFacts Facts => new(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
 
     /// <summary>Keys loaded.</summary>
@@ -55,7 +55,7 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <inheritdoc/>
     public IndexSet Indexes { get; private set; } = IndexSet.Empty;
 
-    /// <summary>Modules whose data were passed over.</summary>
+    /// <summary>The modules whose data were skipped.</summary>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
     /// <summary>The replication history that the data belong to, if the file says so.</summary>

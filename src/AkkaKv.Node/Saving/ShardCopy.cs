@@ -2,10 +2,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>What a starting node knows of its shard besides the members, which may be out of date.</summary>
-/// <param name="ClusterId">What it says about its cluster.</param>
+/// <summary>A starting node's facts about its shard, apart from the list of members, which may be out of date.</summary>
+/// <param name="ClusterId">The cluster id that the node reports.</param>
 /// <param name="Name">The shard's name.</param>
-/// <param name="Master">The node that it is to follow, as <c>host:port</c>; null: none.</param>
+/// <param name="Master">The master that the node is to follow, as <c>host:port</c>; null: none.</param>
 internal sealed record OwnShard(string ClusterId, string Name, string? Master);
 
 /// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>

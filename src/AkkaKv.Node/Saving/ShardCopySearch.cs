@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Saving;
 /// <summary>Asks the other members of a quorum and the present master, in rounds, until their answers prove a complete <see cref="ShardCopy"/> or the time is over.</summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="own">The node's name and the members.</param>
-/// <param name="shard">Tells what is known of the shard now, on any thread.</param>
+/// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks one member.</param>
 /// <param name="done">Called once, on any thread, with whether there is such a copy.</param>
 /// <param name="cancellation">Ends the search before its next round.</param>

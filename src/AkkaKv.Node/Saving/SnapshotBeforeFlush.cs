@@ -7,12 +7,12 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 {
     private const string Prefix = "before-flush-";
 
-    /// <summary>For this long a file of less than half the size does not replace the kept one: a second flush must not destroy what the first has kept.</summary>
+    /// <summary>During this time, a file of less than half the size does not replace the kept one, so that a second flush does not destroy the copy from the first.</summary>
     private const long ProtectedMs = 24 * 60 * 60 * 1000;
 
     private long _keptAtMs = machine.Clock.MonotonicMs;
 
-    /// <summary>A failure is logged, and the flush goes on.</summary>
+    /// <summary>Links the RDB file under the additional name. A failure is logged and does not stop the flush.</summary>
     public void Keep(string rdbPath)
     {
         var disk = machine.Disk;

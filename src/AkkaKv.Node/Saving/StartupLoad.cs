@@ -12,17 +12,13 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// What a node does with its files before it serves: loads it beside the empty keyspace, takes the data and their replication history over, and only then
-/// follows its master. A file that cannot be loaded ends the start, unless <see cref="DamagedFiles"/> moves it aside. A node that is to stop does not load to the end first. Everything runs on the
-/// keyspace's turn, except the loading.
-/// </summary>
+/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFiles"/> moves it aside. A shutdown cancels the load. Everything but the loading runs on the keyspace's turn.</summary>
 /// <param name="context">The node.</param>
 /// <param name="persistence">Its RDB file.</param>
 /// <param name="aof">Its append-only file.</param>
 /// <param name="settings">Its settings.</param>
 /// <param name="replication">Gets the history of the data.</param>
-/// <param name="ended">Called on the keyspace's turn when the data are there, or cannot be.</param>
+/// <param name="ended">Called on the keyspace's turn when the load has succeeded or failed.</param>
 internal sealed class StartupLoad(SavingContext context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
     private readonly IClock _clock = context.Machine.Clock;
@@ -42,8 +38,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     /// <summary>Whether the data cannot be loaded, so that the node is about to end.</summary>
     public bool HasFailed => _failure is not null;
 
-    /// <summary>Begins, or ends at once if there is no file.</summary>
-    /// <param name="dropExpired">Whether keys that have expired are left out, if nobody can continue the history of the file.</param>
+    /// <summary>Begins the load, or completes at once if there is no file.</summary>
+    /// <param name="dropExpired">Whether expired keys are skipped. They are loaded anyway if the file has a replication history.</param>
     public void Begin(bool dropExpired)
     {
         var isAofWanted = settings.Get(Setting.AppendOnly);
@@ -81,7 +77,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         void Report(string? error) => context.Keyspace.Post(new Loaded(this, error, _clock.Since(start)));
     }
 
-    /// <summary>DEBUG LOADAOF: everything that is in the append-only file takes the place of the data. Returns what is wrong, or null.</summary>
+    /// <summary>DEBUG LOADAOF: replaces the data with the content of the append-only file. Returns the error, or null.</summary>
     public string? Reload()
     {
         if (!aof.IsLoadable)
@@ -103,7 +99,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         return null;
     }
 
-    /// <summary>Calls back on the keyspace's turn: with null when the data are there, or with why they cannot be.</summary>
+    /// <summary>Calls back on the keyspace's turn when the load has ended, with its error or null.</summary>
     public void Await(Action<Exception?> answer)
     {
         if (_hasEnded)
@@ -112,7 +108,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
             _awaiting.Add(answer);
     }
 
-    /// <summary>The node is to stop: nobody wants the data any more. <see cref="Facts"/> says when the files are let go of.</summary>
+    /// <summary>Cancels the load because the node is stopping. <see cref="Facts"/> becomes null when the files are released.</summary>
     public void Abandon() => _abandoned.Cancel();
 
     /// <summary>Reads two references to values that never change, so any thread may call it.</summary>
@@ -143,7 +139,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
             return;
         }
 
-        // An append-only file that has just been made from the RDB file stands where that one does.
+        // An append-only file that was just created from the RDB file has that file's replication position.
         var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;
@@ -180,12 +176,12 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The load reports it.
+            // The load itself reports the error.
             return TimeSpan.Zero;
         }
     }
 
-    /// <summary>The settings, with what CONFIG SET has changed of them.</summary>
+    /// <summary>The settings, including changes by CONFIG SET.</summary>
     private SettingValues PersistenceNow => settings.Values
         .With(Setting.AofLoadTruncated, context.Engine.Settings.Get(Setting.AofLoadTruncated))
         .With(Setting.RdbCompression, context.Engine.Settings.Get(Setting.RdbCompression));

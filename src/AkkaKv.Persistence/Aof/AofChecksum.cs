@@ -17,14 +17,14 @@ namespace AkkaKv.Persistence.Aof;
 /// <param name="Crc">The CRC-32C of the block.</param>
 public readonly record struct AofChecksum(long Length, uint Crc)
 {
-    /// <summary>No line is longer.</summary>
+    /// <summary>The maximum length of a checksum line.</summary>
     public const int LineLengthMax = 48;
 
     private static readonly StandardFormat Hexadecimal = new('x', 8);
 
     private static ReadOnlySpan<byte> Prefix => "#SUM3:"u8;
 
-    /// <summary>Whether the bytes begin like such a line, valid or not.</summary>
+    /// <summary>Whether the bytes begin like a checksum line, valid or not.</summary>
     public static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Prefix);
 
     /// <summary>Reads a line, its end included. False: it is damaged, or was written at another offset.</summary>

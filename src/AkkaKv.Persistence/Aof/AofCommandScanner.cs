@@ -3,32 +3,29 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>What stands at a place of a file of commands.</summary>
+/// <summary>The kind of item at a position in a file of commands.</summary>
 public enum AofItem
 {
     /// <summary>A whole command.</summary>
     Command,
 
-    /// <summary>A line that begins with #: the time of what follows it.</summary>
+    /// <summary>A line that begins with #, such as a timestamp.</summary>
     Annotation,
 
-    /// <summary>The beginning of something whose rest is not there.</summary>
+    /// <summary>The beginning of an item whose remaining bytes are missing.</summary>
     Incomplete,
 }
 
-/// <summary>
-/// Finds the commands in a file of commands, strictly: a length is believed only when it can be, and no memory is taken for one. What it has found is whole, so that a
-/// parser for clients reads it without an error.
-/// </summary>
+/// <summary>Finds the commands in a file of commands. It checks each declared length against the limits and allocates nothing for it. The commands that it finds are complete and well-formed, so the request parser reads them without an error.</summary>
 public static class AofCommandScanner
 {
-    /// <summary>The longest line of a length or an annotation: Redis reads that much.</summary>
+    /// <summary>The maximum length of a length line or an annotation, as in Redis.</summary>
     public const int LineMax = 128;
 
     /// <summary>Looks at the next item.</summary>
     /// <param name="bytes">The file from the item's first byte on, as far as it is read.</param>
     /// <param name="length">The item's length, or, of an incomplete one, how many bytes it has at least.</param>
-    /// <exception cref="AofFormatException">These bytes are not the beginning of anything that can stand here.</exception>
+    /// <exception cref="AofFormatException">The bytes do not begin a valid item.</exception>
     public static AofItem Scan(ReadOnlySpan<byte> bytes, out long length)
     {
         var position = 0;
@@ -55,11 +52,8 @@ public static class AofCommandScanner
         return Found(AofItem.Command, position, out length);
     }
 
-    /// <summary>
-    /// Whether something incomplete at the end of a file is what an interrupted write leaves. It is not if another command begins behind it: then a length in the
-    /// middle is damaged, and cutting the file there would lose what is whole.
-    /// </summary>
-    /// <param name="rest">The file from the incomplete item on, or a beginning of that.</param>
+    /// <summary>Whether an incomplete item at the end of a file looks like an interrupted write. It does not if another command begins after it: then a length in the middle of the file is damaged, and truncating there would lose intact commands.</summary>
+    /// <param name="rest">The file from the incomplete item on, or a prefix of that.</param>
     public static bool LooksTorn(ReadOnlySpan<byte> rest)
     {
         // The item's own first line has no line end before it.

@@ -3,16 +3,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>How a rewritten base goes together with the commands of its time.</summary>
+/// <summary>Where the commands go that are executed while a new base is written.</summary>
 public enum RewriteKind
 {
-    /// <summary>The commands since its beginning are in an increment of the manifest.</summary>
+    /// <summary>They go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>They are in a file that is in no manifest yet: what was there before is another history.</summary>
+    /// <summary>They go to a file that is in no manifest yet, because the existing files belong to another history.</summary>
     Fresh,
 
-    /// <summary>Nobody keeps them: <c>appendonly</c> is off.</summary>
+    /// <summary>They are not written, because <c>appendonly</c> is off.</summary>
     BaseOnly,
 }
 
@@ -30,25 +30,25 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private volatile AofManifest _manifest = AofManifest.Empty;
     private int _baseCount;
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The path of the directory.</summary>
     public string DirectoryPath { get; } = Path.Combine(Path.GetFullPath(nodeDirectory), directoryName);
 
     /// <summary>The names of the files.</summary>
     public AofFileNames Names { get; } = new(fileName);
 
-    /// <summary>The manifest in force. Who asks does not wait for one that is being written.</summary>
+    /// <summary>The current manifest. Reading it does not wait for a manifest that is being written.</summary>
     public AofManifest Manifest => _manifest;
 
     /// <summary>The manifest's path.</summary>
     public string ManifestPath => PathOf(Names.Manifest);
 
-    /// <summary>The path of a file of it.</summary>
+    /// <summary>The path of a file in the directory.</summary>
     public string PathOf(string name) => Path.Combine(DirectoryPath, name);
 
-    /// <summary>Reads the manifest, and syncs it and its files, which a killed process may have left in the cache. One single file of a Redis before 7 becomes the base of a new one.</summary>
+    /// <summary>Reads the manifest, and fsyncs it and its files, which a killed process may have left in the page cache. The single append-only file of a Redis before 7 becomes the base of a new manifest.</summary>
     /// <exception cref="AofFormatException">The manifest breaks a rule, or names a file that is not there.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public void Load()
     {
         lock (_gate)
@@ -66,7 +66,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Removes what is of no use to anybody: history, and what was not finished when a process ended.</summary>
+    /// <summary>Deletes the history files, and the unfinished files that an earlier process left behind.</summary>
     public void RemoveUseless()
     {
         lock (_gate)
@@ -81,20 +81,17 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
 
     /// <summary>The last increment, to be continued; a new one if there is none.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile Continue()
     {
         lock (_gate)
             return _manifest.Increments.Count > 0 ? AofFile.Open(disk, PathOf(_manifest.Increments[^1].Name)) : AddIncrement();
     }
 
-    /// <summary>
-    /// A new increment for the stream that has written the last one until now. If this fails, the last one is still the last one. A stream on a slow disk may come here when
-    /// it has ended, and another base has begun: its commands must not follow that one.
-    /// </summary>
+    /// <summary>Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get here after it has ended and another base has begun. This then fails, because its commands must not follow that base.</summary>
     /// <param name="last">The increment that the stream has written.</param>
     /// <exception cref="IOException">The disk is full, or broken, or the last increment is another one.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile BeginIncrement(AofFileInfo last)
     {
         lock (_gate)
@@ -107,7 +104,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
 
     /// <summary>A file for the commands that follow a base which is still to be written; <see cref="Complete"/> makes both part of the manifest.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile BeginFresh()
     {
         lock (_gate)
@@ -117,7 +114,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>The base that the file of <see cref="BeginFresh"/> was to follow does not come.</summary>
+    /// <summary>Deletes the file of <see cref="BeginFresh"/>, because its base will not be written.</summary>
     public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
     /// <summary>The file for the next base. When it is committed, <see cref="Complete"/> has been called.</summary>
@@ -128,9 +125,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         $".{Interlocked.Increment(ref _baseCount)}{AofFileNames.UnfinishedBaseSuffix}",
         committed: () => Complete(kind));
 
-    /// <summary>The next base is whole and on the disk: from now on it is what is loaded, and what it replaces is removed.</summary>
+    /// <summary>Makes the complete, fsynced base the one to load, and deletes the files that it replaces.</summary>
     /// <exception cref="IOException">The disk is full, or broken; the manifest is as it was.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not; the manifest is as it was.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied; the manifest is as it was.</exception>
     private void Complete(RewriteKind kind)
     {
         lock (_gate)
@@ -190,7 +187,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         if (_manifest.IsEmpty)
             return;
 
-        // A node syncs the others before it names them, but an operator who copies them does not.
+        // A node fsyncs the other files before it adds them to the manifest, but an operator who copies them does not.
         var last = _manifest.Increments is [.., var increment] ? increment : null;
         DurableFiles.Sync(disk, ManifestPath);
         foreach (var file in _manifest.Loaded.Where(file => file != last))
@@ -212,7 +209,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             Persist(AofManifest.OfSingleFile(Names));
         }
 
-        // Also where an earlier upgrade ended between the two steps.
+        // This also completes an earlier upgrade that was interrupted between the two steps.
         if (_manifest.Base?.Name == Names.Single && !disk.FileExists(PathOf(Names.Single)))
         {
             disk.Move(old, PathOf(Names.Single));
@@ -234,10 +231,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         _manifest = next;
     }
 
-    /// <summary>
-    /// A change has failed, perhaps when its manifest was in place already: the one in force takes its place back, and only then the files go that nobody names any more. If it cannot,
-    /// a start would read the other one, which is whole, too: its files stay as they are until the next change has replaced it.
-    /// </summary>
+    /// <summary>Rolls back a failed change, whose manifest may already be on the disk. The current manifest is restored first, and only then are the files deleted that it does not name. If it cannot be restored, a start would read the failed change's manifest, which is also complete. Its files therefore stay until the next change replaces it.</summary>
     private void GoBack(AofManifest failed)
     {
         try
@@ -273,11 +267,11 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // They stay in the manifest and are removed another time; nobody loads them.
+            // The history files stay in the manifest and are removed later. They are never loaded.
         }
     }
 
-    /// <summary>A new file: not the contents of one of that name, which a writer that has not ended yet may still have open.</summary>
+    /// <summary>Deletes the file and creates a new one. Truncating is not enough, because an earlier writer may still have the old file open.</summary>
     private AofFile CreateAnew(string path)
     {
         DurableFiles.TryDelete(disk, path);

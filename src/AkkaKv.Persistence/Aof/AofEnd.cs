@@ -5,7 +5,7 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.</summary>
 public static class AofEnd
 {
-    /// <summary>Whether zeros stand where a checksummed block should be. A block that is merely cut short may end in zeros of its own values.</summary>
+    /// <summary>Whether the file has zeros where a checksummed block should be. A block that is merely truncated may end in zeros that belong to its values.</summary>
     /// <param name="file">The increment.</param>
     /// <param name="offset">Where its last whole block ends; less than its size.</param>
     /// <exception cref="IOException">The disk is broken.</exception>

@@ -22,20 +22,20 @@ public sealed class AofFile : IAofFile
     /// <inheritdoc/>
     public long Length => Volatile.Read(ref _length);
 
-    /// <summary>A new file, in the place of one of that name.</summary>
-    /// <exception cref="IOException">It cannot be made.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <summary>Creates a file, overwriting any existing one of that name.</summary>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public static AofFile Create(IDisk disk, string path) => new(disk, path, FileMode.Create);
 
-    /// <summary>A file that is there, to be continued.</summary>
+    /// <summary>Opens an existing file for appending.</summary>
     /// <exception cref="IOException">It cannot be opened.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public static AofFile Open(IDisk disk, string path) => new(disk, path, FileMode.Open);
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)
     {
-        // What a failed write has left must be gone first: bytes behind half a command would be read as a part of it.
+        // First remove the remains of a failed write: bytes after half a command would be read as a part of it.
         if (_isTorn)
             Truncate(_length);
         try
@@ -74,7 +74,7 @@ public sealed class AofFile : IAofFile
         }
         catch (IOException)
         {
-            // Before the next write.
+            // The truncation is retried before the next write.
         }
     }
 }

@@ -1,12 +1,12 @@
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>What a file of an append-only file is for.</summary>
+/// <summary>The role of a file in the manifest.</summary>
 public enum AofFileKind
 {
     /// <summary>All data as of one moment.</summary>
     Base,
 
-    /// <summary>Commands that changed them afterwards.</summary>
+    /// <summary>The commands executed after the base.</summary>
     Increment,
 
     /// <summary>Not needed any more; to be deleted.</summary>
@@ -15,8 +15,8 @@ public enum AofFileKind
 
 /// <summary>One line of a manifest.</summary>
 /// <param name="Name">The file's name, without a path.</param>
-/// <param name="Sequence">Its number, from 1; of increments the order in which they are loaded.</param>
-/// <param name="Kind">What it is for.</param>
+/// <param name="Sequence">The file's number, from 1. Increments are loaded in this order.</param>
+/// <param name="Kind">The file's role.</param>
 public sealed record AofFileInfo(string Name, long Sequence, AofFileKind Kind)
 {
     /// <summary>The kind's letter in the manifest.</summary>

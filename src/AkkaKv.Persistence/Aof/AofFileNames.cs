@@ -6,32 +6,32 @@ namespace AkkaKv.Persistence.Aof;
 /// <param name="baseName"><c>appendfilename</c>.</param>
 public sealed class AofFileNames(string baseName)
 {
-    /// <summary>What the names of files begin with that are not whole yet; none of them is in a manifest.</summary>
+    /// <summary>The name prefix of unfinished files, which are never in a manifest.</summary>
     public const string TemporaryPrefix = "temp-";
 
-    /// <summary>The list of the files.</summary>
+    /// <summary>The name of the manifest.</summary>
     public string Manifest => $"{baseName}.manifest";
 
-    /// <summary>The list of the files while it is written.</summary>
+    /// <summary>The name of the manifest while it is being written.</summary>
     public string TemporaryManifest => TemporaryPrefix + Manifest;
 
     /// <summary>The one file in which Redis before 7 kept everything.</summary>
     public string Single => baseName;
 
-    /// <summary>All data as of one moment, as an RDB.</summary>
+    /// <summary>The name of a base, which is an RDB snapshot.</summary>
     public string Base(long sequence) => string.Create(CultureInfo.InvariantCulture, $"{baseName}.{sequence}.base.rdb");
 
-    /// <summary>Commands.</summary>
+    /// <summary>The name of an increment, which holds commands.</summary>
     public string Increment(long sequence) => string.Create(CultureInfo.InvariantCulture, $"{baseName}.{sequence}.incr.aof");
 
-    /// <summary>Commands that follow a base which is not written yet.</summary>
+    /// <summary>The name of an increment whose base is not written yet.</summary>
     public string TemporaryIncrement => $"{TemporaryPrefix}{baseName}.incr";
 
-    /// <summary>Whether a file of that name is one that was not finished, so that nobody needs it.</summary>
+    /// <summary>Whether the name is that of an unfinished file, which can be deleted.</summary>
     public bool IsLeftover(string name) =>
         name.StartsWith(TemporaryPrefix + baseName + ".", StringComparison.Ordinal)
         || (name.StartsWith(baseName + ".", StringComparison.Ordinal) && name.EndsWith(UnfinishedBaseSuffix, StringComparison.Ordinal));
 
-    /// <summary>What a base's name has behind it until the base is whole.</summary>
+    /// <summary>The suffix of a base's name until the base is complete.</summary>
     public const string UnfinishedBaseSuffix = ".new";
 }

@@ -3,10 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>
-/// Which files make up an append-only file: a base and the increments that follow it, and files that are to be deleted. A value; every change makes another one, which
-/// is in force when it has replaced the old one on the disk.
-/// </summary>
+/// <summary>Lists the files of an append-only file: a base, the increments that follow it, and files to delete. It is immutable: each change creates a new manifest, which takes effect when it has replaced the old one on the disk.</summary>
 /// <remarks>The format and its rules are Redis 7's: a line per file, <c>file NAME seq NUMBER type b|i|h</c>, lines that begin with # are remarks.</remarks>
 public sealed record AofManifest
 {
@@ -48,16 +45,16 @@ public sealed record AofManifest
         };
     }
 
-    /// <summary>With a new base that has everything of the old one and of the increments except the last: those become history.</summary>
+    /// <summary>With a new base that replaces the old base and all increments but the last. The replaced files become history.</summary>
     public AofManifest WithBase(AofFileNames names) => WithBase(names, Increments.Count == 0 ? [] : [Increments[^1]]);
 
-    /// <summary>With a new base and an increment of its own: all that was there becomes history.</summary>
+    /// <summary>With a new base and a new increment. All existing files become history.</summary>
     public AofManifest WithBaseAndIncrement(AofFileNames names) => WithIncrement(names).WithBase(names);
 
-    /// <summary>With a new base that nothing follows: all that was there becomes history.</summary>
+    /// <summary>With a new base and no increment. All existing files become history.</summary>
     public AofManifest WithBaseOnly(AofFileNames names) => WithBase(names, []);
 
-    /// <summary>After a change to <paramref name="failed"/> that may have reached the disk: what only that one names becomes history, and its numbers are not used again.</summary>
+    /// <summary>The manifest after a failed change to <paramref name="failed"/> that may have reached the disk. Files that only the failed manifest names become history, and its sequence numbers are not reused.</summary>
     public AofManifest Abandoning(AofManifest failed) => this with
     {
         History = [.. History, .. failed.Loaded.Except(Loaded).Select(file => file with { Kind = AofFileKind.History })],

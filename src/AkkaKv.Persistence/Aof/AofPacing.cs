@@ -3,44 +3,42 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>What the writer of the file does next.</summary>
 public enum AofStep
 {
-    /// <summary>Write what waits.</summary>
+    /// <summary>Write the pending bytes.</summary>
     Write,
 
-    /// <summary>Fsync what is written.</summary>
+    /// <summary>Fsync the written bytes.</summary>
     Fsync,
 
-    /// <summary>Nothing before something comes or the time is over.</summary>
+    /// <summary>Wait for new bytes or for the timeout.</summary>
     Wait,
 }
 
-/// <summary>
-/// When the file is written and fsynced. A pure decision: the caller gives the time (monotonic milliseconds) and tells what it has done.
-/// </summary>
+/// <summary>Decides when the append-only file is written and fsynced. It does no I/O: the caller passes the time (monotonic milliseconds) and reports what it has done.</summary>
 public sealed class AofPacing
 {
-    /// <summary>What waits is gathered for so long before it is written, unless somebody waits for it or it becomes much.</summary>
+    /// <summary>How long bytes are batched before they are written, unless a caller waits for them or they reach <see cref="GatherBytesMax"/>.</summary>
     public const long GatherMs = 5;
 
-    /// <summary>So many bytes are written without gathering more.</summary>
+    /// <summary>A batch of this size is written at once.</summary>
     public const long GatherBytesMax = 256 * 1024;
 
-    /// <summary>How long after a failure it is tried again.</summary>
+    /// <summary>The delay before a failed write or fsync is retried.</summary>
     public const long RetryMs = 100;
 
-    /// <summary>The second of <c>everysec</c>.</summary>
+    /// <summary>The fsync interval of <c>everysec</c>.</summary>
     public const long FsyncEveryMs = 1000;
 
     private long _writeFrom;
     private long _fsyncFrom;
     private long _retryFrom;
 
-    /// <summary>When the disk must have it.</summary>
+    /// <summary>The <c>appendfsync</c> policy.</summary>
     public FsyncPolicy Policy { get; set; }
 
-    /// <summary>Nothing is fsynced at present: a rewrite runs, and the settings say that it shall have the disk (<c>no-appendfsync-on-rewrite</c>).</summary>
+    /// <summary>Whether fsyncs are suspended during a rewrite (<c>no-appendfsync-on-rewrite</c>).</summary>
     public bool IsFsyncSuspended { get; set; }
 
-    /// <summary>Somebody waits until what comes is written: nothing is gathered.</summary>
+    /// <summary>Whether a reply or confirmation waits for the file, so that writes are not delayed for batching.</summary>
     public bool IsAwaited { get; set; }
 
     /// <summary>An fsync runs in the background; only one runs at a time.</summary>
@@ -50,8 +48,8 @@ public sealed class AofPacing
     /// <param name="nowMs">The time.</param>
     /// <param name="waitingBytes">Bytes that are not written yet.</param>
     /// <param name="hasUnsynced">Whether something is written that was not fsynced.</param>
-    /// <param name="isUrgent">Everything shall be on the disk as soon as possible: an order waits, or somebody asks for it.</param>
-    /// <param name="waitMs">With <see cref="AofStep.Wait"/>: how long at most; -1: until something comes.</param>
+    /// <param name="isUrgent">Whether everything must be fsynced as soon as possible, for example for a pending order or a flush.</param>
+    /// <param name="waitMs">With <see cref="AofStep.Wait"/>, the longest wait; -1: until new bytes arrive.</param>
     public AofStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
     {
         waitMs = -1;
@@ -85,7 +83,7 @@ public sealed class AofPacing
         _retryFrom = 0;
     }
 
-    /// <summary>The disk has everything that is written.</summary>
+    /// <summary>All written bytes have been fsynced.</summary>
     public void Fsynced(long nowMs)
     {
         _fsyncFrom = nowMs + FsyncEveryMs;

@@ -3,16 +3,13 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>
-/// Where in which replication history the data stand behind the commands before it: a line that begins with #, which others pass over. With a quorum each turn of the keyspace ends with one, so that a node whose process was
-/// killed knows what it has.
-/// </summary>
+/// <summary>The replication position of the data at a point in the append-only file. It is stored as a line that begins with #, which other servers skip. With a quorum each turn of the keyspace ends with one, so that a killed node knows its offset after the restart.</summary>
 /// <param name="History">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that the stream has selected.</param>
 public readonly record struct AofPlace(string History, long Offset, int Database)
 {
-    /// <summary>No line is longer.</summary>
+    /// <summary>The maximum length of a position line.</summary>
     public const int LineLengthMax = 96;
 
     private static ReadOnlySpan<byte> Whole => "#PLACE:"u8;
@@ -21,7 +18,7 @@ public readonly record struct AofPlace(string History, long Offset, int Database
 
     /// <summary>Writes the line; returns its length.</summary>
     /// <param name="line">At least <see cref="LineLengthMax"/> bytes.</param>
-    /// <param name="isShort">History and database are those of the line before.</param>
+    /// <param name="isShort">Whether to omit the replication id and the database, which equal those of the previous line.</param>
     public int Write(Span<byte> line, bool isShort)
     {
         var prefix = isShort ? Short : Whole;
@@ -41,10 +38,10 @@ public readonly record struct AofPlace(string History, long Offset, int Database
         return length + 2;
     }
 
-    /// <summary>Reads an annotation, its line end included. False: it is about something else.</summary>
+    /// <summary>Parses an annotation, including its line end. Returns false if it is not a replication position.</summary>
     /// <param name="line">The line.</param>
-    /// <param name="before">The place before, of which a short line has the rest.</param>
-    /// <param name="place">The place.</param>
+    /// <param name="before">The previous position, which supplies the fields that a short line omits.</param>
+    /// <param name="place">The parsed position.</param>
     public static bool TryRead(ReadOnlySpan<byte> line, AofPlace? before, out AofPlace place)
     {
         place = default;

@@ -1,12 +1,12 @@
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary><c>appendfsync</c>: when the disk is made to take what was written.</summary>
+/// <summary><c>appendfsync</c>: when the append-only file is fsynced.</summary>
 public enum FsyncPolicy
 {
     /// <summary>Once a second.</summary>
     EverySecond,
 
-    /// <summary>Before anybody is answered.</summary>
+    /// <summary>Before any reply is sent.</summary>
     Always,
 
     /// <summary>When the operating system does it by itself.</summary>

@@ -3,13 +3,13 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>A file of commands that grows at its end. Used by one thread at a time.</summary>
 public interface IAofFile : IDisposable
 {
-    /// <summary>Where it is, for messages.</summary>
+    /// <summary>The file's path, for messages.</summary>
     string FilePath { get; }
 
-    /// <summary>How long it is, in bytes: up to the end of what was written whole. Any thread may ask.</summary>
+    /// <summary>The length in bytes, up to the end of the last complete write. Safe from any thread.</summary>
     long Length { get; }
 
-    /// <summary>Writes at the end. After an error it is as before: nothing of <paramref name="bytes"/> stays in it.</summary>
+    /// <summary>Appends bytes. After an error the file is unchanged: no part of <paramref name="bytes"/> stays in it.</summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     void Write(ReadOnlySpan<byte> bytes);
 
@@ -17,7 +17,7 @@ public interface IAofFile : IDisposable
     /// <exception cref="IOException">The disk is broken.</exception>
     void Fsync();
 
-    /// <summary>Takes away what is behind <paramref name="length"/>.</summary>
+    /// <summary>Truncates the file to <paramref name="length"/> bytes.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>
     void Truncate(long length);
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>The words of a manifest's line, which may stand in quotes as in redis.conf.</summary>
+/// <summary>Splits and quotes the words of a manifest line, with the quoting rules of redis.conf.</summary>
 internal static class ManifestWords
 {
     /// <summary>Splits a line at its blanks; false: a quote is not closed, or is followed by something else than a blank.</summary>
@@ -26,7 +26,7 @@ internal static class ManifestWords
         return true;
     }
 
-    /// <summary>A name as it stands in a line: in quotes where it must.</summary>
+    /// <summary>Quotes a file name for a manifest line, if necessary.</summary>
     public static string Quote(string name)
     {
         if (name.Length > 0 && name.All(letter => letter is > ' ' and not ('"' or '\'' or '\\') and not (char)0x7f))
@@ -66,7 +66,7 @@ internal static class ManifestWords
         return isClosed && (at >= line.Length || char.IsWhiteSpace(line[at]));
     }
 
-    /// <summary>What an escape stands for; <paramref name="at"/> moves to its last letter.</summary>
+    /// <summary>Decodes an escape sequence, and moves <paramref name="at"/> to its last character.</summary>
     private static char Escaped(string line, char quote, ref int at)
     {
         if (quote == '\'')

@@ -33,7 +33,7 @@ public sealed class RewriteSchedule
     /// <summary>Whether a rewrite should begin now, if nothing else is being saved.</summary>
     /// <param name="nowMs">The time.</param>
     /// <param name="currentSize">The size of all files in bytes.</param>
-    /// <param name="baseSize">What it was after the last rewrite, or at the start.</param>
+    /// <param name="baseSize">The size after the last rewrite, or at the start.</param>
     public bool IsDue(long nowMs, long currentSize, long baseSize) =>
         nowMs >= _notBefore && (IsScheduled || HasGrown(currentSize, baseSize));
 

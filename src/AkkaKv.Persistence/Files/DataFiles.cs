@@ -31,7 +31,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     /// <param name="now">The time, which names the directory.</param>
     /// <param name="keepsAppending">Whether the last increment will grow by commands that the kept set must not get: it is copied then.</param>
     /// <exception cref="IOException">It could not be done. The node's files are untouched.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? Keep(string reason, DateTimeOffset now, bool keepsAppending)
     {
         var manifest = ReadManifest();
@@ -43,7 +43,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         var root = Path.Combine(nodeDirectory, KeptName);
         DurableFiles.CreateDirectory(disk, root);
 
-        // Its files are only links to, or copies of, files that were not overwritten afterwards.
+        // A leftover of an interrupted attempt can be deleted: it has only links to, or copies of, files that were not overwritten afterwards.
         var unfinished = Path.Combine(root, "unfinished");
         if (disk.DirectoryExists(unfinished))
             disk.DeleteDirectory(unfinished, recursive: true);
@@ -64,14 +64,14 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         return kept;
     }
 
-    /// <summary>As <see cref="Keep"/>, and then the node has no data files. quorum.json stays: it is evidence that the shard has a past.</summary>
+    /// <summary>Like <see cref="Keep"/>, and then deletes the node's data files. quorum.json stays as evidence that the shard has had a quorum.</summary>
     /// <exception cref="IOException">It could not be done.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? MoveAside(string reason, DateTimeOffset now)
     {
         var kept = Keep(reason, now, keepsAppending: false);
 
-        // Older data go first, so that a start after an interruption does not fall back on them.
+        // Older data are deleted first, so that a start after an interruption does not fall back on them.
         foreach (var path in new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single), ManifestPath }.Where(disk.FileExists))
         {
             disk.Delete(path);

@@ -33,7 +33,7 @@ public static class DurableFiles
         }
         catch (IOException)
         {
-            // Linux now takes the pages for written, so the next start's fsync would succeed without writing them.
+            // Linux now marks the pages as clean, so the next start's fsync would succeed without writing them.
             WriteAgain(file);
             throw;
         }
@@ -48,7 +48,7 @@ public static class DurableFiles
         SyncIfReadable(disk, path);
     }
 
-    /// <summary>Creates a directory and its missing parents, and syncs their names. The name of one that exists is synced too, because whoever created it may not have got that far.</summary>
+    /// <summary>Creates a directory and its missing parents, and fsyncs their directory entries. The entry of an existing directory is fsynced too, because the process that created it may have crashed before doing so.</summary>
     public static void CreateDirectory(IDisk disk, string path)
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

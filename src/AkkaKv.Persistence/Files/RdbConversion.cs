@@ -15,7 +15,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
 {
     private const int ChunkSize = 1024 * 1024;
 
-    /// <summary>Whether search indexes, and what else a search module has saved, are left out. Otherwise a file with them is refused.</summary>
+    /// <summary>Whether search indexes and other data of a search module are left out. Otherwise a file with them is refused.</summary>
     public bool DropsIndexes { get; init; }
 
     /// <summary>Converts; returns why it cannot, or null. The target is written only if it does not exist and the dialect holds every key.</summary>

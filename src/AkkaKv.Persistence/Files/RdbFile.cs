@@ -4,14 +4,12 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>
-/// A node's RDB file. A new one is written beside it and takes its place when it is whole and on the disk, so that there is a whole file at every moment.
-/// </summary>
+/// <summary>A node's RDB file. A new file is written under a temporary name and replaces the old one when it is complete and fsynced, so there is a complete file at every moment.</summary>
 /// <param name="disk">The disk.</param>
 /// <param name="directory">The node's directory.</param>
 /// <param name="name"><c>dbfilename</c>.</param>
-/// <param name="suffix">What a new file's name has behind it until it is whole.</param>
-/// <param name="committed">What else belongs to taking its place; may throw what <see cref="Commit"/> throws.</param>
+/// <param name="suffix">The suffix of a new file's name until the file is complete.</param>
+/// <param name="committed">Called after the new file has replaced the old one. May throw the same exceptions as <see cref="Commit"/>.</param>
 public sealed class RdbFile(IDisk disk, string directory, string name, string suffix, Action? committed = null)
 {
     /// <summary>Syncing along the way keeps the last fsync short.</summary>
@@ -24,12 +22,12 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     /// <summary>Where the file is.</summary>
     public string FilePath { get; } = Path.Combine(Path.GetFullPath(directory), name);
 
-    /// <summary>Where a new one is written. One process has the directory.</summary>
+    /// <summary>The path of the new file. It need not be unique, because only one process uses the directory.</summary>
     private string TemporaryPath => FilePath + suffix;
 
     /// <summary>Begins a new file.</summary>
-    /// <exception cref="IOException">It cannot be made.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public void Begin()
     {
         DurableFiles.CreateDirectory(disk, Path.GetDirectoryName(FilePath)!);
@@ -51,9 +49,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _unsynced = 0;
     }
 
-    /// <summary>
-    /// The new file is whole, and holds values that need <see cref="RdbWriter.NewestFormatVersion"/>: puts that into its header, so that older servers refuse it before they load anything.
-    /// </summary>
+    /// <summary>Writes <see cref="RdbWriter.NewestFormatVersion"/> into the header of the complete new file, whose values need it, so that older servers refuse the file before they load anything.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>
     public void RaiseVersion()
     {
@@ -84,9 +80,9 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     }
 
     /// <summary>Writes a whole RDB at once and commits it.</summary>
-    /// <exception cref="OperationCanceledException">Nobody wants it any more; <see cref="Discard"/> is to be called.</exception>
+    /// <exception cref="OperationCanceledException">The save was cancelled. The caller must call <see cref="Discard"/>.</exception>
     /// <exception cref="IOException">The disk is full, or broken; <see cref="Discard"/> is to be called.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not; <see cref="Discard"/> is to be called.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied; <see cref="Discard"/> is to be called.</exception>
     public void WriteAll(SnapshotDump dump, CancellationToken cancellation = default)
     {
         Begin();
@@ -104,7 +100,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         Commit();
     }
 
-    /// <summary>Nobody wants the new file: it is deleted if it is there.</summary>
+    /// <summary>Deletes the new file, if it exists.</summary>
     public void Discard()
     {
         _temporary?.Dispose();

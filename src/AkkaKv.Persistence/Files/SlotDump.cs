@@ -7,13 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>
-/// Some keys of a snapshot, written piece by piece as the commands that make them elsewhere. Like <see cref="SnapshotDump"/> it is used on the keyspace's turn, and requests are executed between two
-/// pieces.
-/// </summary>
+/// <summary>Writes selected keys of a snapshot, piece by piece, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it is used on the keyspace's turn, and requests are executed between two pieces.</summary>
 /// <param name="snapshot">All keys, at one moment.</param>
-/// <param name="isWanted">Which of them.</param>
-/// <param name="nowMs">What had expired at that moment, Unix milliseconds, is left out.</param>
+/// <param name="isWanted">Selects the keys to write.</param>
+/// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
 /// <param name="clock">Limits the time of a piece.</param>
 /// <param name="workers">Frees the snapshot.</param>
 public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IWorkers workers)
@@ -27,13 +24,13 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     private KeyCommands? _commands;
     private bool _isInside;
 
-    /// <summary>Whether short strings go together, by MSET.</summary>
+    /// <summary>Whether short strings are batched into MSET commands.</summary>
     public bool GathersStrings { get; init; } = true;
 
     /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
     public bool CountsUses { get; init; }
 
-    /// <summary>Whether everything is in a piece.</summary>
+    /// <summary>Whether all keys have been written.</summary>
     public bool IsComplete { get; private set; }
 
     /// <summary>Keys written so far.</summary>
@@ -42,7 +39,7 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>Commands written so far.</summary>
     public long CommandCount => _commands?.Count ?? 0;
 
-    /// <summary>Writes the next piece, which may be empty, of a millisecond.</summary>
+    /// <summary>Writes keys for about a millisecond and returns the piece, which may be empty.</summary>
     public OutputBuffer WritePiece()
     {
         _commands ??= new KeyCommands(_output);
@@ -63,10 +60,10 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
         return piece;
     }
 
-    /// <summary>Nobody wants the rest: nothing is kept for it any more. What is left to do is done by <see cref="Clear"/>.</summary>
+    /// <summary>Abandons the rest, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
     public void Abandon() => snapshot.Abandon();
 
-    /// <summary>Goes on to the end of an abandoned or completed snapshot, for a short time; true when it is done and its memory is being freed.</summary>
+    /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
     public bool Clear() => SnapshotDump.Clear(snapshot, clock, workers);
 
     private void Write(int database, Entry entry)

@@ -15,10 +15,10 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>How long the keyspace may be held up at a time; one very long value may take longer.</summary>
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Bytes after which a piece ends before its time.</summary>
+    /// <summary>A piece ends early when it reaches this size.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
-    /// <summary>Bytes, and steps of an abandoned snapshot, between two looks at the clock.</summary>
+    /// <summary>The number of bytes, or steps of an abandoned snapshot, between two checks of the clock.</summary>
     private const int BytesBetweenLooks = 8 * 1024;
     private const int StepsBetweenLooks = 256;
 
@@ -34,13 +34,13 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <inheritdoc cref="StoreDump.NewerKeys"/>
     public IReadOnlyList<NewerKey> NewerKeys => _dump?.NewerKeys ?? [];
 
-    /// <summary>Whether what was written needs <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
+    /// <summary>Whether the written values need <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
     public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(ValueFeature.StreamState);
 
     /// <summary>Keys of the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;
 
-    /// <summary>Writes the next piece: of half a millisecond, or, for whoever may hold up the keyspace, of full size.</summary>
+    /// <summary>Writes the next piece: for half a millisecond, or to full size if the caller may block the keyspace.</summary>
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
         _dump ??= new StoreDump(snapshot, _output, preamble, format);
@@ -55,10 +55,10 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
         return piece;
     }
 
-    /// <summary>Nobody wants the rest: nothing is kept for it any more. What is left to do is done by <see cref="Clear"/>.</summary>
+    /// <summary>Abandons the rest, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
     public void Abandon() => snapshot.Abandon();
 
-    /// <summary>Goes on to the end of an abandoned or completed snapshot, for a short time; true when it is done and its memory is being freed.</summary>
+    /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
     public bool Clear() => Clear(snapshot, clock, workers);
 
     /// <inheritdoc cref="Clear()"/>
@@ -72,7 +72,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
                 return false;
         }
 
-        // Databases that were flushed meanwhile may be large.
+        // Free it on a worker, because it may hold large databases that were flushed meanwhile.
         workers.Run(snapshot.Dispose);
         return true;
     }

@@ -24,7 +24,7 @@ public static class Crc64
         return AppendByTable(crc, data);
     }
 
-    /// <summary>The checksum of <paramref name="length"/> bytes after their beginning was replaced by as many others. The checksum is linear, so the rest need not be read again.</summary>
+    /// <summary>The checksum of <paramref name="length"/> bytes after their first bytes were replaced by the same number of others. The checksum is linear, so the rest need not be read again.</summary>
     public static ulong ReplaceBeginning(ulong crc, long length, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
         var difference = Append(0, before) ^ Append(0, after);
@@ -53,7 +53,7 @@ public static class Crc64
         return product;
     }
 
-    /// <summary><see cref="Append"/> on processors that multiply polynomials no faster.</summary>
+    /// <summary>The table-driven form of <see cref="Append"/>, for short inputs and for processors without carry-less multiplication.</summary>
     internal static ulong AppendByTable(ulong crc, ReadOnlySpan<byte> data)
     {
         ReadOnlySpan<ulong> tables = Tables;

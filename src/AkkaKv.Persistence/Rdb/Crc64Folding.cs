@@ -5,31 +5,28 @@ using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// <see cref="Crc64"/> sixty-four bytes at a time, by the processor's multiplication without carries: what lies D bits ahead in the message counts x^D times, and x^D may be
-/// replaced by its remainder. So a block is multiplied by that remainder and added to the one D bits further on, until one block is left that has the checksum of the whole.
-/// </summary>
+/// <summary>Computes <see cref="Crc64"/> 64 bytes at a time with carry-less multiplication. A block that is D bits earlier in the message has the weight x^D, which may be replaced by its remainder. So each block is multiplied by that remainder and added to the block D bits later, until one block is left that has the checksum of the whole.</summary>
 /// <remarks>
 /// Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest bit of a byte is the highest power. A
 /// product of two reflected numbers is off by one power, hence D - 1 below.
 /// </remarks>
 internal static class Crc64Folding
 {
-    /// <summary>Bytes from which on it pays.</summary>
+    /// <summary>The input length from which folding is faster than the table.</summary>
     public const int LengthMin = 128;
 
     private const int Lanes = 4;
     private const int BlockBytes = 16;
     private const int BlockBits = 8 * BlockBytes;
 
-    /// <summary>Take a block to the next one, and to the one four further.</summary>
+    /// <summary>The factors that fold a block into the next one, and into the one four blocks later.</summary>
     private static readonly Vector128<ulong> ToNext = Factors(BlockBits);
     private static readonly Vector128<ulong> ToNextRound = Factors(Lanes * BlockBits);
 
     public static bool IsSupported => Pclmulqdq.IsSupported;
 
     /// <summary>Continues <paramref name="crc"/> over whole rounds of <paramref name="data"/>, of which there must be at least <see cref="LengthMin"/> bytes.</summary>
-    /// <returns>How many bytes that were.</returns>
+    /// <returns>The number of bytes consumed.</returns>
     public static int Append(ref ulong crc, ReadOnlySpan<byte> data)
     {
         var blocks = MemoryMarshal.Cast<byte, Vector128<ulong>>(data);
@@ -53,7 +50,7 @@ internal static class Crc64Folding
     private static Vector128<ulong> Fold(Vector128<ulong> block, Vector128<ulong> factors) =>
         Pclmulqdq.CarrylessMultiply(block, factors, 0x00) ^ Pclmulqdq.CarrylessMultiply(block, factors, 0x11);
 
-    /// <summary>For the first half of a block, which counts 64 bits more, and for the second.</summary>
+    /// <summary>The folding factors for the first half of a block, which is 64 bits further away, and for the second half.</summary>
     private static Vector128<ulong> Factors(int distanceBits) => Vector128.Create(Power(distanceBits + 63), Power(distanceBits - 1));
 
     /// <summary>The remainder of x^exponent, reflected.</summary>

@@ -7,19 +7,19 @@ using AkkaKv.Scripting.Compatibility;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>What the server that gets our data can hold, and in which forms it reads them.</summary>
+/// <summary>The data types and formats that a receiving server supports.</summary>
 public enum Dialect
 {
-    /// <summary>Everything: this version.</summary>
+    /// <summary>This version of AkkaKv, which supports everything.</summary>
     Current,
 
-    /// <summary>Every key of the core's types and vector sets, but no library that is written for Valkey.</summary>
+    /// <summary>Redis 8.8: all core types and vector sets, but no function library written for Valkey.</summary>
     Redis88,
 
     /// <summary>Hash fields that expire, but not the newer state of streams: Redis 7.4, and older releases of ours.</summary>
     Redis74,
 
-    /// <summary>Neither: Redis 7.0 and 7.2, and Valkey before 9.</summary>
+    /// <summary>Neither expiring hash fields nor the newer state of streams: Redis 7.0 and 7.2, and Valkey before 9.</summary>
     Redis70,
 
     /// <summary>As <see cref="Redis74"/>, with a form of its own for hashes whose fields expire.</summary>
@@ -31,10 +31,10 @@ public enum Dialect
     /// <summary><see cref="Redis88"/> with the modules ReJSON and bf.</summary>
     Redis88WithModules,
 
-    /// <summary><see cref="Redis74"/> with those modules.</summary>
+    /// <summary><see cref="Redis74"/> with ReJSON and bf.</summary>
     Redis74WithModules,
 
-    /// <summary><see cref="Redis70"/> with those modules.</summary>
+    /// <summary><see cref="Redis70"/> with ReJSON and bf.</summary>
     Redis70WithModules,
 
     /// <summary><see cref="Redis74"/> with vector sets: Redis 8.0 to 8.6.</summary>
@@ -47,10 +47,10 @@ public enum Dialect
     CurrentWithoutSearch,
 }
 
-/// <summary>What a value can have that Redis 7.0 does not know.</summary>
+/// <summary>A feature of a value that Redis 7.0 does not support.</summary>
 public enum ValueFeature
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No such feature.</summary>
     None,
 
     /// <summary>Hash fields that expire.</summary>
@@ -59,7 +59,7 @@ public enum ValueFeature
     /// <summary>A stream's record of idempotent producers, its settings for that, or entries released by XNACK.</summary>
     StreamState,
 
-    /// <summary>Not of a value: a library of functions that registers them through Valkey's global <c>server</c>.</summary>
+    /// <summary>A function library (not a value) that registers its functions through Valkey's global <c>server</c>.</summary>
     ValkeyLibrary,
 
     /// <summary>A type of the modules ReJSON and bf.</summary>
@@ -68,13 +68,13 @@ public enum ValueFeature
     /// <summary>A vector set, which Redis 8 has without loading a module.</summary>
     VectorSet,
 
-    /// <summary>Not of a value: the definition of a search index. Every other server passes over it in our snapshots, also a Redis with search.</summary>
+    /// <summary>The definition of a search index (not a value). All other servers skip it in our snapshots, even a Redis with search.</summary>
     SearchIndex,
 }
 
 /// <summary>A key that not every server can hold.</summary>
 /// <param name="Key">The key, the first line of a library, or the name of a search index.</param>
-/// <param name="Feature">What its value has.</param>
+/// <param name="Feature">The feature that not every server supports.</param>
 public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
@@ -135,7 +135,7 @@ public static class Dialects
         _ => CoreHolds(dialect.Core(), feature),
     };
 
-    /// <summary>The dialect that is the same in everything but modules, and is named without them.</summary>
+    /// <summary>The corresponding dialect without modules.</summary>
     public static Dialect Core(this Dialect dialect) => dialect switch
     {
         Dialect.CurrentWithoutModules or Dialect.CurrentWithoutSearch => Dialect.Current,

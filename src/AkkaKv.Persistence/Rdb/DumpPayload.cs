@@ -13,13 +13,13 @@ public static class DumpPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);
 
-    /// <summary>Valkey 9 counts from here on, and nothing else says who has written a payload.</summary>
+    /// <summary>Valkey 9's versions start at this number. Nothing else in a payload identifies the server that wrote it.</summary>
     private const int ValkeyVersion = 80;
 
     /// <summary>Writes the value of an entry.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="compress">Whether long strings are compressed.</param>
-    /// <param name="limits">What decides which elements of a list are nodes by themselves; null: Redis's default.</param>
+    /// <param name="limits">The limits that decide which list elements get a node of their own; null: Redis's default.</param>
     public static ReadOnlyMemory<byte> Create(Entry entry, bool compress, EncodingLimits? limits = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -59,9 +59,9 @@ public static class DumpPayload
     /// <summary>The format version of a payload with this value type.</summary>
     internal static byte VersionOf(byte type) => (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
-    /// <summary>Writes what follows the value.</summary>
-    /// <param name="output">Has written the type and the value.</param>
-    /// <param name="buffer">Where they are.</param>
+    /// <summary>Writes the footer: version and checksum.</summary>
+    /// <param name="output">The output that has written the type and the value.</param>
+    /// <param name="buffer">The buffer behind that output.</param>
     /// <param name="version">The format version.</param>
     internal static void Finish(RdbOutput output, IBufferWriter<byte> buffer, byte version)
     {
@@ -111,7 +111,7 @@ public static class DumpPayload
         }
         catch (RdbRefusedException)
         {
-            // As good as damaged: whoever restores it is told so.
+            // Treated as damaged: the caller reports the error to the client.
         }
 
         database.Remove(key);

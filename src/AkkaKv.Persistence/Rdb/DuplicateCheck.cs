@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Finds out whether a listpack from outside of pairs has a first one twice, or an element in a form that the store never writes, without comparing all with all.</summary>
+/// <summary>Checks an untrusted listpack of pairs for duplicate fields or members, and for encodings that the store never writes. It uses a hash table instead of comparing all pairs.</summary>
 internal sealed class DuplicateCheck
 {
     private int[] _buckets = new int[64];
@@ -19,7 +19,7 @@ internal sealed class DuplicateCheck
     /// <summary>As <see cref="AreSoundFields"/>, of fields with their values and expiries.</summary>
     public bool AreSoundExpiringFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 1);
 
-    /// <summary>Checks a listpack of pairs that is well-formed as such. An element that is text must not be that of an integer: it would not be found.</summary>
+    /// <summary>Checks a well-formed listpack of pairs. An integer must not be encoded as text, because lookups would not find it.</summary>
     private bool IsSound(ReadOnlySpan<byte> pack, long longestFirst, long longestSecond, int behindPair)
     {
         var size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(64, Listpack.Count(pack)));

@@ -1,14 +1,11 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Between the access clocks of a store's keys and what an RDB says of a key's use. What the clocks mean depends on <c>maxmemory-policy</c>, which the owner of
-/// the store knows: under an LRU policy RDBs have idle times, under an LFU policy counters, under others neither.
-/// </summary>
+/// <summary>Converts between the access clocks of a store's keys and the LRU or LFU data in an RDB. The meaning of the clocks depends on <c>maxmemory-policy</c>: under an LRU policy RDBs have idle times, under an LFU policy counters, under others neither.</summary>
 public interface IKeyUse
 {
-    /// <summary>What an RDB says of a key beside its value.</summary>
+    /// <summary>The metadata to save with a key.</summary>
     RdbKeyFacts FactsOf(uint accessClock, long expireAtMs);
 
-    /// <summary>The access clock of a key of which an RDB says this; false if that means nothing under the policy.</summary>
+    /// <summary>Converts a key's saved metadata into an access clock. Returns false if they do not apply under the current policy.</summary>
     bool TryGetClock(in RdbKeyFacts facts, out uint accessClock);
 }

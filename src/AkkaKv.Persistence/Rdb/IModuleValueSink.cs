@@ -5,7 +5,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>A sink that also takes values of module types. A file with such a value is refused for any other sink.</summary>
 internal interface IModuleValueSink
 {
-    /// <summary>The type that files have under this name; null if the sink does not take it.</summary>
+    /// <summary>The module type with this name in RDB files; null if the sink does not accept it.</summary>
     ModuleOperations? FindModule(string name);
 
     /// <summary>A key with all the fields of its value.</summary>

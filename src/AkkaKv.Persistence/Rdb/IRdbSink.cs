@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public interface IRdbSink : IRdbValueSink
 {
-    /// <summary>Takes what the file says about search indexes. Without it, the search modules count as any other.</summary>
+    /// <summary>Collects the file's search indexes. If null, the data of search modules are skipped like those of any other module.</summary>
     SavedIndexes? Indexes => null;
 
     /// <summary>A name and value about the file: redis-ver, ctime, repl-id, repl-offset, repl-stream-db, … Unknown ones are to be ignored.</summary>
@@ -17,13 +17,10 @@ public interface IRdbSink : IRdbValueSink
     /// <summary>The keys that follow belong to this database. Files may begin without it; then they belong to database 0.</summary>
     void OnSelectDatabase(int index);
 
-    /// <summary>
-    /// How many keys, and keys with an expiry, the database has according to the writer. A hint from outside: a sink must not take
-    /// memory in proportion to it.
-    /// </summary>
+    /// <summary>The number of keys, and of keys with an expiry, that the file declares for the database. This is an untrusted hint: a sink must not allocate memory in proportion to it.</summary>
     void OnResize(long keyCount, long expiringCount);
 
-    /// <summary>A key that is about to come, unless the file is damaged. A hint, for who can make use of it.</summary>
+    /// <summary>A prefetch hint: this key follows soon, unless the file is damaged.</summary>
     void OnKeyAhead(ReadOnlySpan<byte> key)
     {
     }
@@ -31,12 +28,12 @@ public interface IRdbSink : IRdbValueSink
     /// <summary>The source text of a library of functions.</summary>
     void OnFunctionLibrary(ReadOnlySpan<byte> source);
 
-    /// <summary>The file holds data that belong to a module and to no key; they have been passed over.</summary>
+    /// <summary>The file holds module data that belong to no key, and they have been skipped.</summary>
     /// <param name="module">The name of the module's type, for example "graphdata".</param>
     void OnModuleSkipped(string module);
 }
 
-/// <summary>What an RDB says about a key beside its value.</summary>
+/// <summary>The metadata of a key in an RDB: its expiry and its LRU or LFU data.</summary>
 /// <param name="ExpireAtMs">Unix time in milliseconds, or <see cref="RdbKeyFacts.None"/>.</param>
 /// <param name="IdleSeconds">Seconds since the last access (written under an LRU policy), or <see cref="RdbKeyFacts.None"/>.</param>
 /// <param name="Frequency">The logarithmic access counter 0-255 (written under an LFU policy), or <see cref="RdbKeyFacts.None"/>.</param>
@@ -48,14 +45,12 @@ public readonly record struct RdbKeyFacts(long ExpireAtMs, long IdleSeconds, int
     public static RdbKeyFacts Plain => new(None, None, None);
 }
 
-/// <summary>
-/// Thrown by a sink that cannot take a record, for example because the server has fewer databases, and by what decodes a record that is damaged.
-/// </summary>
+/// <summary>Thrown by a sink that cannot accept a record, for example because the server has fewer databases, and by the decoders for a damaged record.</summary>
 public class RdbRefusedException(string problem) : Exception(problem)
 {
     /// <inheritdoc cref="RdbFormatException.IsUnsupported"/>
     public bool IsUnsupported { get; init; }
 }
 
-/// <summary>The bytes hold something that this version does not know: the file's version says who does.</summary>
+/// <summary>The bytes hold a type that this version does not know. The file's format version shows which server does.</summary>
 public sealed class RdbUnknownException(string problem) : RdbRefusedException(problem);

@@ -4,11 +4,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// Receives keys with their values. A string comes in one call; every other value is begun, comes in any number of calls of its kind, and is
 /// ended, so that a value of any size needs no memory of its own here. Spans are valid during the call only.
 /// </summary>
-/// <remarks>
-/// Counts are what the file says: hints, for which no memory may be taken in proportion beyond a bound. Whether elements are distinct is the
-/// sink's to find out. Listpacks and intsets that are handed over as such have been checked down to the last byte: well-formed, pairs where
-/// pairs must be, scores that are numbers, integers that ascend.
-/// </remarks>
+/// <remarks>Counts come from the file and are only hints: memory reserved for them must be bounded. The sink must check that elements are distinct. Listpacks and intsets that are passed whole are fully validated: they are well-formed, have complete pairs, numeric scores and ascending integers.</remarks>
 public interface IRdbValueSink
 {
     /// <summary>A key with a string value.</summary>
@@ -49,7 +45,7 @@ public interface IRdbValueSink
     /// <summary>The whole hash as a listpack: field, value, field, value, …</summary>
     void OnFields(ReadOnlySpan<byte> listpack);
 
-    /// <summary>The whole hash as a listpack: field, value, expiry in Unix milliseconds or 0, field, … Whether it is in the order of expiry is the sink's to find out.</summary>
+    /// <summary>The whole hash as a listpack: field, value, expiry in Unix milliseconds or 0, field, … The sink must check that it is ordered by expiry.</summary>
     void OnExpiringFields(ReadOnlySpan<byte> listpack);
 
     /// <summary>A key with a sorted set; <see cref="OnScored"/> or <see cref="OnScoredMembers"/> follow.</summary>
@@ -58,7 +54,7 @@ public interface IRdbValueSink
     /// <summary>A member of the sorted set; members come in any order. The score is a number.</summary>
     void OnScored(ReadOnlySpan<byte> member, double score);
 
-    /// <summary>The whole sorted set as a listpack: member, score, member, score, … Whether it is in order is the sink's to find out.</summary>
+    /// <summary>The whole sorted set as a listpack: member, score, member, score, … The sink must check the order.</summary>
     void OnScoredMembers(ReadOnlySpan<byte> listpack);
 
     /// <summary>
@@ -73,7 +69,7 @@ public interface IRdbValueSink
     /// <param name="count">Entries of the node that are not deleted, 0 or more.</param>
     void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count);
 
-    /// <summary>What the stream remembers beside its entries; comes after the nodes.</summary>
+    /// <summary>The stream's metadata, which follow its nodes.</summary>
     void OnStreamState(in RdbStreamState state);
 
     /// <summary>A consumer group.</summary>
@@ -87,7 +83,7 @@ public interface IRdbValueSink
 
     /// <summary>A consumer of the last group; its pending entries follow.</summary>
     /// <param name="name">The consumer's name.</param>
-    /// <param name="seenAtMs">When it was last heard of, Unix milliseconds.</param>
+    /// <param name="seenAtMs">When the consumer was last seen, in Unix milliseconds.</param>
     /// <param name="activeAtMs">When it last got an entry; -1 never; null if the file is of a version that did not have it.</param>
     void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs);
 
@@ -119,7 +115,7 @@ public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparabl
     public int CompareTo(RdbStreamId other) => Ms == other.Ms ? Sequence.CompareTo(other.Sequence) : Ms.CompareTo(other.Ms);
 }
 
-/// <summary>What a stream remembers beside its entries. Files before version 10 know the length and the last id only; the rest is null.</summary>
+/// <summary>A stream's metadata. Files before version 10 have only the length and the last id; the rest is null.</summary>
 /// <param name="Length">Number of entries.</param>
 /// <param name="LastId">The last id that was added.</param>
 /// <param name="FirstId">The id of the first entry; zero if there is none.</param>

@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Writes keys as the commands that make them on another server, where they are not there yet. What holds up a server that executes it, because it builds a table of many elements, comes in several
-/// commands, and is whole when the last one was executed.
-/// </summary>
+/// <summary>Writes keys as commands that create them on another server, where they do not exist yet. A large collection, which would block that server, is split into several commands and is complete after the last one.</summary>
 /// <param name="output">Where the commands go.</param>
 public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
 {
@@ -34,13 +31,13 @@ public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
     private int _stringCount;
     private int _database = -1;
 
-    // Of the current large value; null if that goes as one payload.
+    // Rewrites the current large value as commands; null if the value is sent as one payload.
     private IPartRewriter? _rewriter;
 
     /// <summary>How many commands were written.</summary>
     public long Count => _commands.Count;
 
-    /// <summary>What follows the keys that were written, with the next <see cref="FlushStrings"/>.</summary>
+    /// <summary>The attributes of the written keys, sent with the next <see cref="FlushStrings"/>.</summary>
     internal KeyAttributes Attributes { get; } = new();
 
     ICommandWriter ICommandOutput.Commands => _commands;
@@ -59,14 +56,14 @@ public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
         RequestWriter.WriteArgument(output, database);
     }
 
-    /// <summary>A command as it is.</summary>
+    /// <summary>Writes a command unchanged.</summary>
     public void Write(in Arguments request)
     {
         _commands.Count++;
         RequestWriter.Write(output, request);
     }
 
-    /// <summary>The key is not there.</summary>
+    /// <summary>Writes a DEL for the key.</summary>
     public void Remove(ReadOnlySpan<byte> key)
     {
         Begin(2);
@@ -74,10 +71,10 @@ public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
         RequestWriter.WriteArgument(output, key);
     }
 
-    /// <summary>A key with its value and expiry; it may be there with another value.</summary>
+    /// <summary>Writes a key with its value and expiry. The key may already exist on the target with another value.</summary>
     public void Write(Entry entry) => ValueTypes.Of(entry.Type).Rewrite(entry, this);
 
-    /// <summary>The same for a key that no other command is about until <see cref="FlushStrings"/>: short strings go together, which takes the other server half the time.</summary>
+    /// <summary>Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before <see cref="FlushStrings"/>.</summary>
     public void Gather(Entry entry)
     {
         if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)
@@ -92,7 +89,7 @@ public sealed class KeyCommands(OutputBuffer output) : ICommandOutput
             FlushStrings();
     }
 
-    /// <summary>Writes what <see cref="Gather"/> has kept, and then the attributes of all keys so far.</summary>
+    /// <summary>Writes the strings batched by <see cref="Gather"/>, and then the attributes of all keys so far.</summary>
     public void FlushStrings()
     {
         if (_stringCount > 0)

@@ -2,19 +2,16 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Tells a sink the keys of the next records before it gets them one after the other. It can have the processor load then what all of them will touch: to put keys into a large table is
-/// mostly waiting for memory.
-/// </summary>
-/// <remarks>Values are passed over unread. What it does not know it leaves to the reader, as it does what is damaged; so nothing depends on it.</remarks>
+/// <summary>Announces the keys of the next records to a sink, so that it can prefetch their memory. Inserting keys into a large table is mostly waiting for memory.</summary>
+/// <remarks>Values are skipped unread. Unknown and damaged records are left to the reader, so correctness does not depend on this class.</remarks>
 internal sealed class KeyLookahead(IRdbSink sink)
 {
-    /// <summary>What is loaded for so many must still be in the first cache when it is used.</summary>
+    /// <summary>Limited so that the prefetched memory is still in the L1 cache when it is used.</summary>
     private const int RecordsMax = 16;
 
     private int _seen;
 
-    /// <summary>A record begins here, of whatever kind, behind which others may stand.</summary>
+    /// <summary>Called at the start of each record, with the bytes from there on.</summary>
     public void Look(ReadOnlySpan<byte> records)
     {
         if (--_seen > 0)
@@ -27,7 +24,7 @@ internal sealed class KeyLookahead(IRdbSink sink)
         }
         catch (RdbRefusedException)
         {
-            // The reader comes to it, and says where it is.
+            // The reader reports the damage when it gets there.
         }
     }
 
@@ -54,7 +51,7 @@ internal sealed class KeyLookahead(IRdbSink sink)
         }
     }
 
-    /// <summary>Passes over a string; <paramref name="text"/> is empty if it is encoded.</summary>
+    /// <summary>Skips a string. <paramref name="text"/> is empty if the string is encoded.</summary>
     private static bool TryPassString(ref RdbCursor cursor, out ReadOnlySpan<byte> text)
     {
         text = default;

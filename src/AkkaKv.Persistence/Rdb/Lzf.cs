@@ -11,10 +11,7 @@ public static class Lzf
     private const int LongLength = 7;
     private const int ShortestCopy = 2;
 
-    /// <summary>
-    /// The most bytes that one compressed byte can stand for: a copy of 264 bytes takes three. A declared length beyond it is a lie,
-    /// and is refused before memory is taken for it.
-    /// </summary>
+    /// <summary>The maximum expansion per compressed byte: a copy of 264 bytes takes three. A larger declared length is invalid, and is refused before memory is allocated for it.</summary>
     public const int MaxExpansion = 88;
 
     /// <summary>

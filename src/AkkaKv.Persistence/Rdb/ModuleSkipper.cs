@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Passes over what a module has written, a part at a time: parts name their kind, and the last one says that it is the last.</summary>
+/// <summary>Skips a module's data one part at a time. Each part names its kind, and an end marker closes the data.</summary>
 internal sealed class ModuleSkipper(RdbLimits limits)
 {
     private const int ClassSize = 4;
@@ -14,7 +14,7 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     /// <summary>True while there are parts to come.</summary>
     public bool IsInside { get; private set; }
 
-    /// <summary>Gets the parts instead, until they end. Set it after a beginning.</summary>
+    /// <summary>If set, collects the parts instead of discarding them. Set it after beginning the module's data.</summary>
     public ModuleFields? Kept { get; set; }
 
     /// <summary>Reads which module's data follow and when the module wrote them.</summary>
@@ -31,7 +31,7 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     /// <summary>The parts of a key's value follow.</summary>
     public void BeginValue() => IsInside = true;
 
-    /// <summary>Reads of how many kinds the notes are that modules have made about a key; each has a name, and parts like other data.</summary>
+    /// <summary>Reads how many classes of module metadata a key has. Each class has a name, followed by parts like other module data.</summary>
     public bool TryBeginKeyMetadata(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _classes))
@@ -40,7 +40,7 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         return true;
     }
 
-    /// <summary>Passes over the next part.</summary>
+    /// <summary>Skips the next part.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (_awaitsClass)

@@ -5,10 +5,7 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Reads values that are one packed buffer. Each buffer is checked down to the last byte before anything of it is used. Listpacks and intsets go to
-/// the sink as they are, since the store has the same formats; ziplists and zipmaps, of which it knows nothing, go element by element.
-/// </summary>
+/// <summary>Reads values that are one packed buffer. Each buffer is fully validated before it is used. Listpacks and intsets go to the sink whole, since the store has the same formats. Ziplists and zipmaps, which the store does not use, go element by element.</summary>
 internal sealed class PackedValueReader(IRdbValueSink sink)
 {
     // Redis keeps the expiry of a field in 48 bits.
@@ -17,7 +14,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     private readonly byte[] _first = new byte[Ziplist.ScratchSize];
     private readonly byte[] _second = new byte[Ziplist.ScratchSize];
 
-    /// <summary>Reads a value; false if it has no elements: then the sink was told nothing.</summary>
+    /// <summary>Reads a value. Returns false, without calling the sink, if it has no elements.</summary>
     public bool Read(byte type, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
     {
         var count = type switch
@@ -75,20 +72,20 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         return true;
     }
 
-    /// <summary>The next elements of a list that was begun; a node without any is passed over.</summary>
+    /// <summary>Adds a ziplist's elements to the current list. An empty node is skipped.</summary>
     public void AddZiplistToList(ReadOnlySpan<byte> bytes) => ReadListZiplist(bytes, Checked(Ziplist.Check(bytes), "ziplist"));
 
-    /// <summary>The next elements of a list that was begun; a node without any is passed over.</summary>
+    /// <summary>Adds a listpack's elements to the current list. An empty node is skipped.</summary>
     public void AddListpackToList(ReadOnlySpan<byte> bytes)
     {
         if (CheckListpack(bytes) > 0)
             sink.OnElements(bytes);
     }
 
-    /// <summary>Checks a listpack from outside and returns how many entries it has.</summary>
+    /// <summary>Validates an untrusted listpack and returns its number of entries.</summary>
     internal static int CheckListpack(ReadOnlySpan<byte> bytes) => Listpack.Validate(bytes, deep: true) ? Listpack.Count(bytes) : Checked(-1, "listpack");
 
-    /// <summary>Checks when a field expires.</summary>
+    /// <summary>Checks that a field's expiry time is in range.</summary>
     internal static void CheckFieldExpiry(long expireAtMs)
     {
         if (expireAtMs is <= 0 or > LatestFieldExpiryMs)
@@ -162,9 +159,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         ? score
         : throw new RdbRefusedException("a sorted set with a score that is not a number");
 
-    /// <summary>
-    /// Whether a score is -0, which Redis wrote as text before 7.0. A compact sorted set keeps such text as it is, but would make 0 of the number.
-    /// </summary>
+    /// <summary>Whether a score is -0, which Redis wrote as text before 7.0. A compact sorted set preserves that text, but would turn the number into 0.</summary>
     private bool HasNegativeZero(ReadOnlySpan<byte> ziplist, int count)
     {
         var has = false;

@@ -14,7 +14,7 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     /// <summary>Bytes consumed since the start of the record.</summary>
     public int Position { get; private set; }
 
-    /// <summary>See the type. Meaningful after a method has returned false.</summary>
+    /// <summary>After a method has returned false, the minimum number of bytes from the start of the record that the next attempt needs.</summary>
     public long Needed { get; private set; }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -53,8 +53,8 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         return complete;
     }
 
-    /// <summary>A length or another number of up to 64 bits, where no string encoding may stand.</summary>
-    /// <exception cref="RdbRefusedException">It is something else.</exception>
+    /// <summary>Reads a length or another number of up to 64 bits, where a string encoding is not allowed.</summary>
+    /// <exception cref="RdbRefusedException">The bytes are not a number.</exception>
     public bool TryNumber(out ulong number)
     {
         if (!TryLength(out number, out var isEncoding))

@@ -4,10 +4,7 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Writes the primitives of the format. Bytes are gathered in a buffer of its own first, so that the checksum runs over many of them at once and the
-/// owner's buffer is called seldom; <see cref="Flush"/> hands over what is gathered.
-/// </summary>
+/// <summary>Writes the primitives of the RDB format. Bytes are buffered first, so that the checksum runs over many at once and the output is called rarely. <see cref="Flush"/> writes the buffer to the output.</summary>
 /// <param name="output">Where the bytes go.</param>
 /// <param name="checksum">Whether the checksum is computed.</param>
 /// <param name="compress">Whether long strings are compressed where that makes them shorter.</param>
@@ -17,7 +14,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private const int LongestLength = 9;
     private const int LongestIntegerText = 11;
 
-    /// <summary>As in Redis: below this nothing is gained.</summary>
+    /// <summary>Shorter strings are not worth compressing, as in Redis.</summary>
     private const int CompressFrom = 21;
     private const int CompressionGainMin = 4;
     private const int LargestKept = 1 << 20;
@@ -28,10 +25,10 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private int _count;
     private ulong _crc;
 
-    /// <summary>Bytes written so far, those that are only gathered included.</summary>
+    /// <summary>Bytes written so far, including those still buffered.</summary>
     public long Written { get; private set; }
 
-    /// <summary>Begins anew, as if nothing had been written.</summary>
+    /// <summary>Resets the buffer, the checksum and the byte count.</summary>
     public void Restart() => (_count, _crc, Written) = (0, 0, 0);
 
     /// <summary>The checksum of everything written so far; 0 if it is not computed.</summary>
@@ -44,7 +41,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         }
     }
 
-    /// <summary>Hands over what is gathered.</summary>
+    /// <summary>Writes the buffered bytes to the output.</summary>
     public void Flush()
     {
         HandOver(_gathered.AsSpan(0, _count));
@@ -139,7 +136,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         output.Write(bytes);
     }
 
-    /// <summary>The integer forms, taken only for text that reads back as the very same bytes: no sign, zeros or spaces to spare.</summary>
+    /// <summary>Writes text as an integer, but only if it reads back as the same bytes: no redundant sign, zeros or spaces.</summary>
     private bool TryInteger(ReadOnlySpan<byte> text)
     {
         if (text.Length is 0 or > LongestIntegerText || text[0] is not ((>= (byte)'0' and <= (byte)'9') or (byte)'-')

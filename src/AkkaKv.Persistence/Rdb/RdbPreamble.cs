@@ -4,17 +4,17 @@ using AkkaKv.Persistence.Rdb.Indexes;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>What stands at the beginning of an RDB about the server that writes it, in the order in which Redis writes it.</summary>
+/// <summary>The fields at the beginning of an RDB that describe the writing server, in Redis's order.</summary>
 /// <param name="ServerVersion">redis-ver: the version of Redis whose format and commands this server has.</param>
 /// <param name="CreatedAtSeconds">ctime: Unix time in seconds.</param>
 /// <param name="UsedMemory">used-mem: memory taken by the data, in bytes.</param>
-/// <param name="Replication">Where in which replication history the data stand, or null if that means nothing.</param>
+/// <param name="Replication">The replication position of the data; null if they have none.</param>
 public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, long UsedMemory, RdbReplicationFacts? Replication)
 {
     /// <summary>The version of Redis whose RDB format is written.</summary>
     public const string CompatibleVersion = "7.0.15";
 
-    /// <summary>The field with the seed of the data's hashes, as 16 hexadecimal digits: who loads it understands the cursors that clients have.</summary>
+    /// <summary>The field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.</summary>
     internal static ReadOnlySpan<byte> HashSeedName => "akkakv-hash-seed"u8;
 
     /// <summary>The field with <see cref="QuorumMembers"/>, separated by commas.</summary>
@@ -48,7 +48,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
         writer.Aux("aof-base"u8, IsAofBase ? 1 : 0);
 
-        // Redis, and versions of ours that do not know it, pass over it.
+        // Redis and our older versions skip this field.
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
         if (QuorumMembers.Count > 0)
             writer.Aux(QuorumMembersName, Encoding.UTF8.GetBytes(string.Join(',', QuorumMembers)));
@@ -59,7 +59,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     }
 }
 
-/// <summary>Where in which replication history the data of an RDB stand.</summary>
+/// <summary>The replication position of the data in an RDB.</summary>
 /// <param name="StreamDatabase">The database that the stream has selected at this point.</param>
 /// <param name="Id">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>

@@ -18,7 +18,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>The first version that ends in a checksum.</summary>
     private const int ChecksumVersion = 5;
 
-    /// <summary>A record that took more than this was an exception; its buffer is not kept for the rest of the load.</summary>
+    /// <summary>A carry buffer larger than this is freed after its record, because such records are rare.</summary>
     private const int LargestKeptCarry = 1 << 20;
 
     private readonly RdbLimits _limits = limits ?? RdbLimits.Default;
@@ -90,7 +90,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 return total;
             }
 
-            // Only as much as the incomplete record is known to need, so that it never swallows the beginning of the next one.
+            // Take only the bytes that the incomplete record is known to need, so that it never swallows the beginning of the next one.
             var wanted = Math.Max(_needed - _carryLength, 1);
             var taken = (int)Math.Min(wanted, bytes.Length);
             Carry(bytes[..taken]);
@@ -183,13 +183,13 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         if (!IsBegunBy(magic) || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
             throw Damaged("wrong signature, this is not an RDB file");
 
-        // A number never changes its meaning, so a file that is newer than this reader is read until something comes that it does not know.
+        // A type number never changes its meaning, so a newer file is read up to the first unknown type.
         (_version, _writer, _values.IsValkey) = (version, isValkey ? "Valkey" : "Redis", isValkey);
         _stage = Stage.Records;
         return true;
     }
 
-    /// <summary>A record, or a unit of a value or of a module's data that is too large to be one.</summary>
+    /// <summary>Reads a record, or the next unit of a large value or of a module's data.</summary>
     private bool TryRecord(ref RdbCursor cursor)
     {
         if (_values.IsInside)
@@ -208,7 +208,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             case RdbOpcode.ResizeDatabase:
                 return TryResize(ref cursor);
             case RdbOpcode.SlotInfo:
-                // Sizes of a cluster's slot: hints, of no use here.
+                // The sizes of a cluster slot are only hints, and are ignored.
                 return cursor.TryNumber(out _) && cursor.TryNumber(out _) && cursor.TryNumber(out _);
             case RdbOpcode.Aux:
                 return TryAux(ref cursor);
@@ -243,7 +243,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Leaves the cursor where it is unless the value is of that type.</summary>
+    /// <summary>Skips a value of FT.SUGADD. Leaves the cursor unchanged for any other type.</summary>
     private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
     {
         var ahead = cursor;
@@ -317,7 +317,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Expiry and access facts stand before the key to which they belong. Null if this is something else.</summary>
+    /// <summary>Reads an expiry, idle time or access frequency, which precede their key. Returns null for any other record.</summary>
     private bool? TryKeyFact(byte kind, ref RdbCursor cursor)
     {
         switch (kind)

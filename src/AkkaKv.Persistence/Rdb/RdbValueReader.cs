@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// Reads one value after another, of any type that Redis 3.2 to 8.8 and Valkey to 9.1 write for what is known here, and hands it to the sink. A value of many elements is read a unit
 /// at a time, so that only an incomplete unit has to be kept: the beginning (key, type and count), then elements, or nodes.
 /// </summary>
-/// <remarks>A method that returns false has told the sink nothing and is called again with more bytes. What is damaged throws <see cref="RdbRefusedException"/>.</remarks>
+/// <remarks>A method that returns false has not called the sink, and must be called again with more bytes. Damaged input throws <see cref="RdbRefusedException"/>.</remarks>
 internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const byte NotANumber = 253;
@@ -27,7 +27,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private ulong _remaining;
     private long _expiryBaseMs;
 
-    /// <summary>Whether Valkey has written them: it has another meaning for what Redis has added since they parted.</summary>
+    /// <summary>Whether Valkey wrote the values. It gives other meanings to the type numbers that Redis has added since the fork.</summary>
     public bool IsValkey { get; set; }
 
     /// <summary>True while a value is begun and not complete: <see cref="TryContinue"/> is next.</summary>
@@ -39,8 +39,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Reads a value's first unit, which for most types is all of it.</summary>
     /// <param name="type">The value type.</param>
     /// <param name="key">The key.</param>
-    /// <param name="facts">What else is known about the key.</param>
-    /// <param name="cursor">Stands behind the key.</param>
+    /// <param name="facts">The key's expiry and LRU or LFU data.</param>
+    /// <param name="cursor">The cursor, positioned after the key.</param>
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
     {
         if (IsValkey && type > RdbValueType.StreamListpacks3)
@@ -233,7 +233,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 
     private bool TryExpiringField(ref RdbCursor cursor)
     {
-        // Relative to the value's earliest expiry, one more; 0: the field does not expire.
+        // The expiry is stored relative to the value's earliest expiry, plus one. 0 means that the field does not expire.
         if (!cursor.TryNumber(out var expiry) || !_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value))
             return false;
         if (expiry == 0)
@@ -253,7 +253,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         if (!_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value) || !cursor.TryInt64(out var expireAtMs))
             return false;
 
-        // -1: it does not.
+        // -1 means that the field does not expire.
         if (expireAtMs < 0)
         {
             sink.OnField(field, value);

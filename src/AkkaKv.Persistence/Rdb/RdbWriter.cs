@@ -11,7 +11,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <see cref="End"/>. After <see cref="Flush"/> everything written is in the buffer, whose owner may take bytes away.
 /// </summary>
 /// <param name="output">Where the bytes go.</param>
-/// <param name="checksum">False writes zero in place of the checksum, which every reader takes as "not computed" (<c>rdbchecksum</c>).</param>
+/// <param name="checksum">If false, the checksum is written as zero, which every reader takes as "not computed" (<c>rdbchecksum</c>).</param>
 /// <param name="compress">Whether strings of more than 20 bytes are compressed where that makes them shorter (<c>rdbcompression</c>).</param>
 public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, bool compress = false)
 {
@@ -102,7 +102,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
         _trailer = sizeof(ulong);
     }
 
-    /// <summary>What stands before a value: facts, type, key. The value must follow.</summary>
+    /// <summary>Writes a key's metadata, its type and its name. The value must follow.</summary>
     internal void Key(byte type, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
     {
         if (facts.ExpireAtMs >= 0)

@@ -4,13 +4,10 @@ using AkkaKv.Keyspace.Snapshots;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Writes all databases of a store, as a snapshot has them, as an RDB: a slice at a time, so that commands can be executed between, and that the
-/// owner of the buffer can send what is there already.
-/// </summary>
+/// <summary>Writes a snapshot of all databases as an RDB, one slice at a time. Between slices, commands can be executed and the output so far can be sent.</summary>
 public sealed class StoreDump
 {
-    // Of the snapshot's steps. Buckets that have nothing to write cost time too, so a slice without any output must end as well.
+    // The limit on snapshot steps per slice. Empty buckets cost time too, so a slice without any output must also end.
     private const int StepsPerSlice = 1024;
 
     private readonly StoreSnapshot _snapshot;
@@ -27,7 +24,7 @@ public sealed class StoreDump
     /// <summary>Writes the preamble; the rest comes with <see cref="Continue"/>.</summary>
     /// <param name="snapshot">What to write; from now on only this dump continues it, and its owner disposes it.</param>
     /// <param name="output">Where the RDB goes.</param>
-    /// <param name="preamble">What the RDB tells about the server.</param>
+    /// <param name="preamble">The RDB's fields about the server.</param>
     /// <param name="format">How it is written; by default as for a replica.</param>
     public StoreDump(StoreSnapshot snapshot, IBufferWriter<byte> output, RdbPreamble preamble, RdbFormat? format = null)
     {
@@ -114,7 +111,7 @@ public sealed class StoreDump
 
     private void BeginKey(int database, byte type, Entry key)
     {
-        // Readers take keys of the databases in any order: those that changed early come first.
+        // Readers accept the databases' keys in any order. Keys that were modified during the snapshot are written early.
         if (database != _database)
         {
             _database = database;

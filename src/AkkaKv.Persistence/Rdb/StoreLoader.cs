@@ -7,11 +7,8 @@ namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Puts the records of an RDB into a store.</summary>
 /// <param name="store">An empty store.</param>
-/// <param name="dropExpiredAtMs">
-/// Unix time in milliseconds: keys that expired before it are left out, unless the RDB belongs to a replication history: who continues that has them, too, and must be told when they
-/// go. Null keeps them, as a replica does, which leaves expiry to its master.
-/// </param>
-/// <param name="use">What becomes of what the RDB says about the use of keys; null: nothing.</param>
+/// <param name="dropExpiredAtMs">Unix time in milliseconds. Keys that expired before it are left out, unless the RDB has a replication history: replicas that resync partially have those keys too, and must receive their deletion. Null keeps them, as a replica does, which leaves expiry to its master.</param>
+/// <param name="use">Converts the RDB's LRU or LFU data into access clocks; if null, they are ignored.</param>
 public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyUse? use = null) : ValueLoader(store[0]), IRdbSink
 {
     private const long LargestReserve = 1 << 20;
@@ -22,10 +19,10 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     /// <summary>The database that the replication stream has selected where the RDB ends; -1 if the RDB does not say.</summary>
     public int StreamDatabase { get; private set; } = -1;
 
-    /// <summary>The id of the replication history that the RDB belongs to, as it stands there; null if the RDB does not say.</summary>
+    /// <summary>The replication id as written in the RDB; null if it has none.</summary>
     public string? ReplicationId { get; private set; }
 
-    /// <summary>Where in that history its data stand; -1 if the RDB does not say.</summary>
+    /// <summary>The replication offset of the data; -1 if the RDB has none.</summary>
     public long ReplicationOffset { get; private set; } = -1;
 
     /// <summary>See <see cref="RdbPreamble.QuorumMembers"/>.</summary>
@@ -37,7 +34,7 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     /// <inheritdoc/>
     public SavedIndexes Indexes { get; } = new();
 
-    /// <summary>Names of modules whose data were passed over because they belong to no key.</summary>
+    /// <summary>The names of modules whose data were skipped because they belong to no key.</summary>
     public List<string> SkippedModules { get; } = [];
 
     /// <summary>Whether Redis 8 or later has written the file. We always name Redis 7.0 in ours.</summary>
@@ -74,7 +71,7 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     /// <inheritdoc/>
     public void OnResize(long keyCount, long expiringCount)
     {
-        // Only a hint, and from outside: a table for a million keys is quickly made, and grows by itself beyond.
+        // The count is an untrusted hint. A table for a million keys is cheap to create, and grows by itself beyond that.
         Database.Reserve(Math.Min(keyCount, LargestReserve));
     }
 

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Builds a stream from what an RDB says of it. What is pending is known before it is known at whom, so it waits until its group's consumers have come.</summary>
+/// <summary>Builds a stream from its RDB records. A group's pending entries come before their owners, so they are buffered until the group's consumers are read.</summary>
 internal sealed class StreamLoader
 {
     private readonly Dictionary<StreamId, (long DeliveredAtMs, long Deliveries)> _pending = [];
@@ -24,7 +24,7 @@ internal sealed class StreamLoader
 
     public void AddNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
     {
-        // One of deleted entries only has nothing to say.
+        // Skip a node that has only deleted entries.
         if (count > 0)
             Editor.AddNode(Id(master), listpack, count);
     }

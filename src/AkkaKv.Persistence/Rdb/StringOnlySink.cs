@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>A sink for RDBs in which all values are strings: any other value is refused, and what concerns no key is passed over.</summary>
+/// <summary>A sink for RDBs in which all values are strings. Other values and function libraries are refused; other records are ignored.</summary>
 public abstract class StringOnlySink : IRdbSink
 {
     /// <inheritdoc/>

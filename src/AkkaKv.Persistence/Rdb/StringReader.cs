@@ -3,7 +3,7 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads strings in any of their encodings. What one returns is valid until its next use: there is one for each string of a record.</summary>
+/// <summary>Reads RDB strings in any of their encodings. A result is valid only until the next call, so each string of a record needs its own reader.</summary>
 internal sealed class StringReader(RdbLimits limits)
 {
     private const int LongestIntegerText = 11;
@@ -12,11 +12,11 @@ internal sealed class StringReader(RdbLimits limits)
     private readonly byte[] _integer = new byte[LongestIntegerText];
     private byte[] _decompressed = [];
 
-    /// <summary>A string. Its declared length is checked before anything is done for it.</summary>
+    /// <summary>Reads a string. Its declared length is checked before memory is allocated.</summary>
     /// <exception cref="RdbRefusedException">It is longer than allowed, or damaged.</exception>
     public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.StringLengthMax, out value);
 
-    /// <summary>The same for a node of a list or stream, which may be longer.</summary>
+    /// <summary>Reads a node of a list or stream, which may be longer than a string value.</summary>
     public bool TryReadNode(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.NodeLengthMax, out value);
 
     private bool TryRead(ref RdbCursor cursor, long lengthMax, out ReadOnlySpan<byte> value)

@@ -11,14 +11,11 @@ using ScoreText = AkkaKv.Persistence.Rdb.Packed.ScoreText;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Puts the values of an RDB into a database. What comes as a listpack or an intset and is within the store's limits is copied as it is; everything else goes element
-/// by element, into a structure that is large from the start if it will be. Keys and elements that occur twice are refused.
-/// </summary>
+/// <summary>Loads the values of an RDB into a database. A listpack or intset within the store's limits is copied whole. Other values are added element by element, to a structure that is sized for the declared count. Duplicate keys and elements are refused.</summary>
 /// <param name="database">Where the first keys go.</param>
 public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
-    /// <summary>Counts of elements are from outside: so many have room made for them, and the structure grows by itself beyond.</summary>
+    /// <summary>The most elements to reserve room for, because counts are untrusted. The structure grows by itself beyond that.</summary>
     private const long LargestReserve = 1 << 20;
 
     private readonly DuplicateCheck _duplicates = new();
@@ -343,7 +340,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
     private static RdbRefusedException Twice(string what) => new($"a {what} that occurs twice");
 
-    /// <summary>The value begins. Its key is created when it is known what comes.</summary>
+    /// <summary>Begins a value. Its key is created when the first content arrives and the encoding is known.</summary>
     private void Begin(DataType type, ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts)
     {
         _isSkipped = Skips(facts);
@@ -377,7 +374,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         _place = Database.PlaceOf(Database.Find(Key));
     }
 
-    /// <summary>The first element has come: an empty value of the right size.</summary>
+    /// <summary>Creates an empty value of the right size when the first element arrives.</summary>
     private void Create()
     {
         if (_isCreated)

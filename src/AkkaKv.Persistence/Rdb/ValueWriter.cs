@@ -21,7 +21,7 @@ internal sealed class ValueWriter(RdbOutput output, long plainLength = EncodingL
     /// <summary>The value type of the large value that begins with this part.</summary>
     public static byte TypeOf(in SnapshotPart start) => ValueTypes.PartsOf(start.Key.Type).RdbTypeOfParts(start);
 
-    /// <summary>Writes the value of an entry; one of a snapshot will do.</summary>
+    /// <summary>Writes the value of an entry, which may come from a snapshot.</summary>
     public void Write(Entry entry) => ValueTypes.Of(entry.Type).Save(entry, this);
 
     /// <summary>Writes a part of a large value; parts come in their order.</summary>

@@ -6,7 +6,7 @@ internal sealed class MemberContact
     /// <summary>Replicas confirm once a second, and retry about as often.</summary>
     private const long SilenceMaxMs = 3_000;
 
-    /// <summary>A longer gap between two ticks means that this process stood still, and could not hear anything.</summary>
+    /// <summary>A longer gap between two ticks means that this process was paused and could not receive anything.</summary>
     private const long StepMaxMs = 500;
 
     private readonly Dictionary<string, long> _heardAt = new(StringComparer.Ordinal);

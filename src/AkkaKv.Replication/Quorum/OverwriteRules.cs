@@ -6,11 +6,11 @@ namespace AkkaKv.Replication;
 public static class OverwriteRules
 {
     /// <summary>Why the master has no right to replace the node's data; null if it has.</summary>
-    /// <param name="own">What the node has; null if it is no member of a quorum.</param>
-    /// <param name="master">Where the master's snapshot stands. The epoch is 0 if the master leads no quorum.</param>
+    /// <param name="own">The node's member state; null if it is not a member of a quorum.</param>
+    /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
     public static string? Refusal(QuorumStatement? own, DataPosition master)
     {
-        // A leader has everything of earlier epochs that was acknowledged, and all of its own epoch.
+        // A leader has every acknowledged write of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)
             return null;
         var other = master.Epoch == 0 ? "leads no quorum" : string.Create(CultureInfo.InvariantCulture, $"is at epoch {master.Epoch}, offset {master.Offset}");
@@ -33,7 +33,7 @@ public static class OverwriteRules
         if (own.Epoch == 0)
             return !own.IsOn;
 
-        // Two histories in one epoch: the shard may have been founded a second time.
+        // Two replication ids in one epoch: the shard may have been bootstrapped a second time.
         return masterEpoch <= own.Epoch && !isSameHistory;
     }
 }

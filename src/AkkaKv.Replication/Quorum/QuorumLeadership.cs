@@ -1,33 +1,21 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// A master's part in its shard's quorum: when it may lead, and up to where its stream is committed, which is when a majority of the members has it.
-/// </summary>
-/// <remarks>
-/// A lease with an epoch of its own says that nobody else answers clients now. Whatever clients were told is then with a majority of the members, wherever that is; so a master first hears how
-/// much the others have. When a majority, itself among it, had no more than it has, it has everything, and puts a <see cref="QuorumMark"/> into its stream. Before that nothing
-/// may get into the stream: it would make the node look as if it had more than it has.
-/// Only what a node says counts that knows of the lease: it answered this master in the handshake, and asks for the stream after that. What was sent before may have been overtaken by
-/// writes for the master before.
-/// <para>
-/// A master founds the shard when there is no past to answer for: at the first start, or after a user accepted a loss. Then every member's vote counts, whole or not, so the master must have the most of
-/// all that it can hear. A mark on any member is proof of a past, whatever the sentinels remember.
-/// </para>
-/// </remarks>
-/// <param name="standing">The node itself.</param>
-/// <param name="declared">The members as the node's configuration has them. A shard that has had no quorum yet begins with them; later they are made so one after the other.</param>
+/// <summary>The master's side of the quorum protocol. It decides when the master may lead, and tracks the committed offset, which a majority of the members has reached.</summary>
+/// <remarks>A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and appends a <see cref="QuorumMark"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent earlier may have been overtaken by writes from the previous master. <para> A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an earlier quorum, whatever the sentinels remember. </para></remarks>
+/// <param name="standing">This node's member state.</param>
+/// <param name="declared">The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.</param>
 public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<string> declared)
 {
-    /// <summary>What a replica is answered that comes too early. It tries again.</summary>
+    /// <summary>The error for a replica that asks for the stream before the first mark. The replica retries.</summary>
     public const string NotYet = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
 
-    /// <summary>How long a founding master that has a majority waits for the other members.</summary>
+    /// <summary>How long a bootstrapping master that has a majority waits for the other members.</summary>
     private const long FoundingWaitMs = 3_000;
 
-    /// <summary>How long it waits for the sentinels to promote a node with more data that was only about to become a member.</summary>
+    /// <summary>How long a bootstrapping master waits for the sentinels to promote a node that has more data but was only about to become a member.</summary>
     private const long NewcomerWaitMs = 15_000;
 
-    /// <summary>Sentinels that lost their state may have granted epochs that only absent members have seen; this many are skipped.</summary>
+    /// <summary>The number of epochs to skip when the sentinels have lost their state. They may have granted epochs that only absent members have seen.</summary>
     private const long ForgottenEpochs = 1_000;
 
     private readonly MemberContact _contact = new();
@@ -44,22 +32,22 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>The epoch of the lease; 0: there was none yet.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>Whether it has everything, so that requests may be executed.</summary>
+    /// <summary>Whether this epoch's first mark is in the stream. The master then has every acknowledged write and may execute requests.</summary>
     public bool IsMarked => _markedAt >= 0;
 
-    /// <summary>Whether what is executed can be answered once it is committed.</summary>
+    /// <summary>Whether replies may be sent once their writes are committed.</summary>
     public bool IsServing => _isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
-    /// <summary>The sentinels have yet to write down that the shard has a quorum, before the first client is answered.</summary>
+    /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
     public bool IsToBeEstablished => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
-    /// <summary>Up to here a majority has the stream; -1: not even the mark.</summary>
+    /// <summary>The offset that a majority has reached; -1 until a majority has the first mark.</summary>
     public long CommittedOffset { get; private set; } = -1;
 
-    /// <summary>Whether a majority has the stream up to an offset, and clients may be told of that.</summary>
+    /// <summary>Whether a majority has reached an offset, and replies that depend on it may be sent.</summary>
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
-    /// <summary>A member that has more than this master, which therefore may have to make room for it; null: none was heard of.</summary>
+    /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
     public string? Superior => _superiors.Min;
 
     /// <summary>Whether this node holds any key. That decides between nodes without a mark.</summary>
@@ -68,23 +56,23 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>Whether a majority of the members has been silent for some seconds, as of the last <see cref="Tick"/>.</summary>
     public bool IsCutOff { get; private set; }
 
-    /// <summary>Whether a member has a mark of which the sentinels know nothing, and no user has accepted a loss since.</summary>
+    /// <summary>Whether a member has a mark although the sentinels remember no quorum, and no user has accepted a data loss since.</summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
-    /// <summary>The master could lead, but its epoch may have been used before: it must get a lease of at least this one. 0 otherwise.</summary>
+    /// <summary>The minimum epoch to request if the master could lead but its epoch may have been used before; otherwise 0.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
-    /// <summary>Whether the shard is founded anew with the members that it had, and not with the declared ones.</summary>
-    /// <remarks>Where the sentinels declare them, that is only a wish for the next step. The sentinels go on counting the present members, and keep nodes for no others.</remarks>
+    /// <summary>Whether a new bootstrap of the shard keeps the previous members instead of using the declared ones.</summary>
+    /// <remarks>When the sentinels declare the members, the list is only the goal of the next change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
     public bool KeepsMembers { get; init; }
 
-    /// <summary>Who counts.</summary>
+    /// <summary>The current members of the quorum.</summary>
     public IReadOnlyList<string> Members => standing.IsOn && (KeepsMembers || IsMarked || !IsFounding) ? standing.Members : declared;
 
-    /// <summary>How many must have something.</summary>
+    /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
 
-    /// <summary>How many members have what they confirm, this one among them.</summary>
+    /// <summary>The number of connected members whose confirmations count, including this node.</summary>
     public int CountPresent()
     {
         var count = IsMember(standing.Name) ? 1 : 0;
@@ -97,7 +85,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return count;
     }
 
-    /// <summary>Whether there is no acknowledged write to answer for.</summary>
+    /// <summary>Whether the master bootstraps the shard, because there is no acknowledged write to preserve.</summary>
     private bool IsFounding => !_hasPast && !IsPastForgotten;
 
     private long NewestEpoch => Math.Max(standing.Epoch, _newestHeard);
@@ -123,13 +111,13 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
             _majoritySince ??= _contact.ElapsedMs;
     }
 
-    /// <summary>The configuration has changed: other members are wanted.</summary>
+    /// <summary>Sets the declared members after a configuration change.</summary>
     public void Declare(IReadOnlyList<string> members) => declared = members;
 
-    /// <summary>The master has a lease. True if it is a new one, before which another master may have had its time: who follows already must come again.</summary>
+    /// <summary>Records the master's lease. Returns true for a new epoch: another master may have led in between, so attached replicas must reconnect.</summary>
     /// <param name="epoch">The lease's epoch.</param>
-    /// <param name="hasPast">Whether a sentinel knows that the shard has answered clients by a quorum.</param>
-    /// <param name="isEstablished">Whether a majority of the sentinels has that written down.</param>
+    /// <param name="hasPast">Whether a sentinel knows that the shard has acknowledged writes by a quorum.</param>
+    /// <param name="isEstablished">Whether a majority of the sentinels has recorded that.</param>
     public bool Lead(long epoch, bool hasPast, bool isEstablished)
     {
         if (epoch == Epoch)
@@ -148,9 +136,9 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return true;
     }
 
-    /// <summary>A replica asks for the stream, and has said before what it has.</summary>
-    /// <param name="handshake">What it said.</param>
-    /// <param name="decision">What it would get.</param>
+    /// <summary>Records the position of a replica that asks for the stream, and counts its vote if it has no more data than this master.</summary>
+    /// <param name="handshake">The replica's handshake.</param>
+    /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
     /// <param name="offset">The offset of this master.</param>
     public void Hear(ReplicaHandshake handshake, SyncDecision decision, long offset)
     {
@@ -186,24 +174,24 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
-    /// <summary>Whether the replica may have now what was decided. Nobody's data are replaced by those of a master that may lack something.</summary>
+    /// <summary>Whether the replica may get the decided resynchronisation now. A master that may lack acknowledged writes never replaces a replica's data.</summary>
     public bool Admits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
-    /// <summary>The same on a replica that passes its master's stream on: what it has is less than its master has.</summary>
+    /// <summary>Like <see cref="Admits"/>, on a replica that forwards its master's stream. It may lag behind its master, so it never gives a member a full resynchronisation.</summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
     /// <summary>The replica gets the stream.</summary>
-    /// <param name="number">The number of its connection.</param>
-    /// <param name="handshake">What it said; a real Redis is no member.</param>
+    /// <param name="number">The number of the replica's connection.</param>
+    /// <param name="handshake">The replica's handshake. A real Redis is never a member.</param>
     public void Attach(long number, ReplicaHandshake handshake)
     {
         if (handshake.Member is not { } member)
             return;
         foreach (var (former, follower) in _followers)
         {
-            // What it confirmed on its former connection it may have lost.
+            // The member may have lost writes that it confirmed on its previous connection.
             if (follower.Name == member.Name)
                 _followers.Remove(former);
         }
@@ -221,7 +209,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
             (follower.Acked, follower.HasSpoken) = (Math.Max(follower.Acked, offset), true);
     }
 
-    /// <summary>What is to be put into the stream now, followed by <see cref="Marked"/>; null: nothing.</summary>
+    /// <summary>The mark to append to the stream now, or null. The caller then calls <see cref="Marked"/>.</summary>
     public QuorumMark? NextMark()
     {
         if (Epoch == 0)
@@ -233,10 +221,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumMark(Epoch, members) : null;
     }
 
-    /// <summary>
-    /// The members with one more or one less, as the configuration wants them; null: they are so, or the one to be added does not have everything yet. One at a time, each when a majority has
-    /// the one before: so any two majorities have a node in common.
-    /// </summary>
+    /// <summary>The member list after adding or removing one node towards the declared list. Null if the lists match, or the node to add has not caught up yet. Members change one at a time, each after a majority has the previous change, so that any two majorities overlap.</summary>
     private List<string>? NextMembers()
     {
         if (AreMembersAsDeclared())
@@ -278,8 +263,8 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         _changedAt = offset;
     }
 
-    /// <summary>Looks anew at who has what.</summary>
-    /// <param name="ownOffset">Up to where this node has the stream itself, as safely as is asked for.</param>
+    /// <summary>Recomputes the committed offset from the members' confirmations.</summary>
+    /// <param name="ownOffset">The offset that this node has reached itself, at the required durability level.</param>
     public void Count(long ownOffset)
     {
         if (!IsMarked)
@@ -311,7 +296,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         if (_hasPast || _superiors.Any(IsAwaited))
             return false;
 
-        // If no member has more, there is nothing to wait for. This also completes a founding that was interrupted after its first mark.
+        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after its first mark.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsFounding && votes >= Majority && _contact.ElapsedMs - _majoritySince >= FoundingWaitMs);
     }
@@ -332,7 +317,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
         return count;
     }
 
-    /// <summary>Somebody who has everything by now, and has not been told.</summary>
+    /// <summary>Finds a follower that has caught up and still waits for the mark that readmits it.</summary>
     private Follower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)
@@ -346,7 +331,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
 
     private bool IsMember(string name)
     {
-        // Every turn asks, and an enumerator would be allocated.
+        // This is called in every turn, so avoid allocating an enumerator.
         var members = Members;
         for (var index = 0; index < members.Count; index++)
         {
@@ -363,13 +348,13 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
 
         public string Token { get; } = token;
 
-        /// <summary>From this offset on its confirmations count.</summary>
+        /// <summary>The follower's confirmations count from this offset on.</summary>
         public long CountsFrom { get; set; }
 
-        /// <summary>What it confirmed last; -1: nothing yet.</summary>
+        /// <summary>The highest offset that the follower has confirmed; -1: none yet.</summary>
         public long Acked { get; set; } = -1;
 
-        /// <summary>Whether it has confirmed anything since the last tick.</summary>
+        /// <summary>Whether the follower has sent a confirmation since the last tick.</summary>
         public bool HasSpoken { get; set; }
     }
 }

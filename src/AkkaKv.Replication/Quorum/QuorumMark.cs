@@ -6,13 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// A master's word in its stream: up to here this history has every write that a client of the shard was ever told of. It is an ability that other servers pass over
-/// (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.
-/// </summary>
-/// <param name="Epoch">The master's number among the masters of the shard, from its lease.</param>
+/// <summary>A record in the stream by which a master asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.</summary>
+/// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that count, <c>host:port</c> each.</param>
-/// <param name="Readmitted">The <see cref="QuorumStanding.Token"/> of a node that had lost something: having come as far as this it counts again. Empty: nobody's.</param>
+/// <param name="Readmitted">The <see cref="QuorumStanding.Token"/> of a node that may have lost writes, and counts again once it has reached this mark. Empty if no node is readmitted.</param>
 public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;
@@ -29,7 +26,7 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
     public static QuorumMark? TryRead(in Arguments command) =>
         command.Count == 3 && Ascii.EqualsIgnoreCase(command[0], "REPLCONF"u8) && Ascii.EqualsIgnoreCase(command[1], "capa"u8) ? TryRead(command[2]) : null;
 
-    /// <summary>Reads an ability; null: it is another one.</summary>
+    /// <summary>Parses a REPLCONF capability; null if it is not a quorum mark.</summary>
     public static QuorumMark? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith(Prefix))

@@ -1,13 +1,7 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// Where a data node stands in its shard's quorum: which marks its history has, and whether it still has everything that it ever confirmed. Only then does its word count when
-/// it is to be known who has the most.
-/// </summary>
-/// <remarks>
-/// A node that lost something (killed without an append-only file, or its data replaced by those of a server that did not have to have everything) counts again when a master names it in a mark, which that
-/// master puts into its stream after the node has come to follow it. An older mark, which a replica meets on its way through the backlog, says nothing about what it lost since.
-/// </remarks>
+/// <summary>A data node's state as a quorum member: the last mark in its history, and whether it still has every write that it confirmed. Only then does its vote count when a master determines which node has the most data.</summary>
+/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. It counts again when a master names it in a mark appended after the node attached. An older mark, which the replica reads from the backlog, proves nothing about later losses.</remarks>
 public sealed class QuorumStanding(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -18,64 +12,64 @@ public sealed class QuorumStanding(string name)
     /// <summary>The epoch of the last mark in the node's history.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>Who counts, as the last mark says; empty before the first one.</summary>
+    /// <summary>The members according to the last mark; empty before the first one.</summary>
     public IReadOnlyList<string> Members { get; private set; } = [];
 
-    /// <summary>Whether it has everything that it ever confirmed.</summary>
+    /// <summary>Whether the node has every write that it ever confirmed.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>The number of its present link to a master, chosen at random: a mark that names it is younger than the link.</summary>
+    /// <summary>A random id of the node's current link to a master. A mark that names it must be newer than the link.</summary>
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
     public bool IsOn => Members.Count > 0;
 
-    /// <summary>How much the node has.</summary>
+    /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>The node becomes a master. Until it may put a mark into its stream, nothing else that gets there makes it have more.</summary>
+    /// <summary>Freezes the reported offset when the node becomes a master. Until it may append a mark, other bytes in its stream do not advance its position.</summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
-    /// <summary>The node has loaded its data. If its configuration made it a master before that, it has what it loaded, not the nothing that it had then.</summary>
+    /// <summary>Called when the data are loaded. If the configuration made the node a master before that, its frozen offset is updated from the empty state to the loaded one.</summary>
     public void Loaded(long offset)
     {
         if (_offsetMax != long.MaxValue)
             _offsetMax = offset;
     }
 
-    /// <summary>The node goes on in the history of another master.</summary>
+    /// <summary>Unfreezes the reported offset, because the node now continues a master's history.</summary>
     public void Continue() => _offsetMax = long.MaxValue;
 
-    /// <summary>What a file remembers of an earlier life of this node.</summary>
-    /// <param name="epoch">The epoch in which the data stand that were loaded; 0 if that is not known.</param>
-    /// <param name="members">Who counted.</param>
-    /// <param name="isWhole">Whether the data are all that it had.</param>
+    /// <summary>Restores the state saved before the node's restart.</summary>
+    /// <param name="epoch">The epoch of the loaded data; 0 if unknown.</param>
+    /// <param name="members">The saved members.</param>
+    /// <param name="isWhole">Whether the loaded data include every write that the node confirmed.</param>
     public void Restore(long epoch, IReadOnlyList<string> members, bool isWhole) => (Epoch, Members, IsWhole) = (epoch, members, isWhole);
 
-    /// <summary>The node connects to a master; returns what it tells it.</summary>
+    /// <summary>Stores the token of a new link, and returns the state to report to the master.</summary>
     public QuorumStatement Introduce(string token, long offset)
     {
         Token = token;
         return new QuorumStatement(Name, At(offset), IsWhole, token);
     }
 
-    /// <summary>The stream has brought a mark.</summary>
+    /// <summary>Applies a mark received in the stream.</summary>
     public void Pass(QuorumMark mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);
         IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
-    /// <summary>This node is the master, and has put the mark into its stream: whoever may do that has everything.</summary>
+    /// <summary>Applies a mark that this node has appended as the master. A node that may do so has every acknowledged write.</summary>
     public void Lead(QuorumMark mark)
     {
         (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);
         Continue();
     }
 
-    /// <summary>The data of another server have taken the place of the node's.</summary>
-    /// <param name="masterEpoch">The epoch of the master that gave them, and knew that it had everything; 0: nobody knows what they lack.</param>
-    /// <param name="members">Who counts in the history of the new data. Empty from Redis or an earlier release, which do not say.</param>
+    /// <summary>A full resynchronisation has replaced the node's data.</summary>
+    /// <param name="masterEpoch">The epoch of the master that sent the data and had every acknowledged write; 0 if the data have no such guarantee.</param>
+    /// <param name="members">The members in the history of the new data. Empty from Redis or an earlier release, which do not send them.</param>
     public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (members.Count > 0)

@@ -3,24 +3,24 @@ using System.Text;
 
 namespace AkkaKv.Replication;
 
-/// <summary>What a data node says about itself before it asks a master for the stream (<c>REPLCONF capa quorum-member:…</c>).</summary>
-/// <param name="Name">How the shard's members are declared: <c>host:port</c>.</param>
-/// <param name="Position">How much it has.</param>
+/// <summary>The member state that a data node reports before it asks a master for the stream (<c>REPLCONF capa quorum-member:…</c>).</summary>
+/// <param name="Name">The node's name in the list of members: <c>host:port</c>.</param>
+/// <param name="Position">The epoch and offset of the node's data.</param>
 /// <param name="IsWhole">See <see cref="QuorumStanding.IsWhole"/>.</param>
-/// <param name="Token">By this it is readmitted, if it must be.</param>
+/// <param name="Token">The token by which a mark readmits the node, if necessary.</param>
 public sealed record QuorumStatement(string Name, DataPosition Position, bool IsWhole, string Token)
 {
     private const string Prefix = "quorum-member:";
 
-    /// <summary>Whether the node holds any key. It is told only by a node without a mark, as a 2 in the place of <see cref="IsWhole"/>, which older versions read as "not whole".</summary>
+    /// <summary>Whether the node holds any key. Only a node without a mark sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older versions read as "not whole".</summary>
     public bool HasKeys { get; init; }
 
     private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;
 
-    /// <summary>The ability as it is told.</summary>
+    /// <summary>Encodes the state as a REPLCONF capability.</summary>
     public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
 
-    /// <summary>Reads an ability; null: it is another one.</summary>
+    /// <summary>Parses a REPLCONF capability; null if it is not a member state.</summary>
     public static QuorumStatement? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith("quorum-member:"u8))

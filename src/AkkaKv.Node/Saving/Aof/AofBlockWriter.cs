@@ -3,8 +3,8 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Appends blocks of the stream to a file, each behind its <see cref="AofChecksum"/> line, whole or not at all. Used by one thread at a time.</summary>
-/// <param name="scout">A cursor of its own on the stream.</param>
+/// <summary>Appends blocks of the stream to a file, each after its <see cref="AofChecksum"/> line, completely or not at all. Used by one thread at a time.</summary>
+/// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {
     /// <summary>A block up to this size takes one system call, together with its line.</summary>
@@ -32,7 +32,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         next.GoTo(scout);
     }
 
-    /// <summary>Cuts the file back to a length: now, or before the next write if the disk refuses.</summary>
+    /// <summary>Truncates the file: now, or before the next write if the disk fails.</summary>
     public void TakeBack(IAofFile file, long length)
     {
         _validLength = length;

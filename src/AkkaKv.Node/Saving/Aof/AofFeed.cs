@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 internal sealed class AofFeed
 {
-    /// <summary>How long the end of a node waits for its disk.</summary>
+    /// <summary>How long a shutdown waits for the disk.</summary>
     private static readonly TimeSpan FlushTimeMax = TimeSpan.FromSeconds(30);
 
     private readonly SavingContext _context;
@@ -28,7 +28,7 @@ internal sealed class AofFeed
     /// <param name="context">The node.</param>
     /// <param name="policy"><c>appendfsync</c>.</param>
     /// <param name="hasTimestamps"><c>aof-timestamp-enabled</c>.</param>
-    /// <param name="commits">The replies that wait.</param>
+    /// <param name="commits">Holds the replies that wait for the file.</param>
     /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
     public AofFeed(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
     {
@@ -42,11 +42,11 @@ internal sealed class AofFeed
     /// <summary>The open stream, or null.</summary>
     public AofStream? Stream { get; private set; }
 
-    /// <summary>The replication offset up to which the disk has everything.</summary>
+    /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
 
-    /// <summary>The replication offset up to which the file has everything, and how safely, as <c>appendfsync</c> says.</summary>
-    /// <remarks>After a failed fsync the system may drop the pages that it could not write, so only memory is sure to have everything until the file is rewritten.</remarks>
+    /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>.</summary>
+    /// <remarks>After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.</remarks>
     public (long Offset, KeptBy By) Kept => (_keptOffsets.Reached, Stream is { IsDoubtful: true } ? KeptBy.Memory : _keepsByFsync ? KeptBy.Disk : KeptBy.System);
 
     /// <inheritdoc cref="AofMonitor.Delays"/>
@@ -91,7 +91,7 @@ internal sealed class AofFeed
         Stream = null;
     }
 
-    /// <summary>The node ends without waiting for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
+    /// <summary>Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
     public void Abandon()
     {
         _commits.Look();
@@ -111,9 +111,9 @@ internal sealed class AofFeed
         OnProgress();
     }
 
-    /// <summary>The keyspace's turn ends: the writer gets what it has produced.</summary>
+    /// <summary>At the end of a turn, hands the turn's commands to the writer.</summary>
     /// <param name="replicationOffset">The replication offset after the turn.</param>
-    /// <param name="isComplete">Whether the files have all data before the stream.</param>
+    /// <param name="isComplete">Whether the files have all data from before this stream began.</param>
     public void EndTurn(long replicationOffset, bool isComplete)
     {
         if (Stream is not { } stream)
@@ -123,7 +123,7 @@ internal sealed class AofFeed
             stream.Note(place);
             stream.Writer.TryWriteHere();
 
-            // What the system had before appendfsync became "always" is not on the disk yet.
+            // Bytes written before appendfsync became "always" may not be fsynced yet.
             if (stream.IsAlways && !_keepsByFsync)
                 _keptOffsets.Reset();
             _keepsByFsync = stream.IsAlways;
@@ -140,7 +140,7 @@ internal sealed class AofFeed
             _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
         }
 
-        // A replica goes on with the stream while its disk is at work.
+        // A replica leaves the fsync to the writer, so that it can keep applying the stream meanwhile.
         if (_host.Engine.Replication.IsReplica || !_atRoundEnd.Takes(stream))
             stream.EndTurn();
 
@@ -149,14 +149,14 @@ internal sealed class AofFeed
             _commits.Look();
     }
 
-    /// <summary>Notes the replication position behind what was appended, in a shard with a quorum.</summary>
+    /// <summary>With a quorum, appends the current replication position to the file's stream.</summary>
     public void NotePlace()
     {
         if (Stream is { } stream && _host.GetPlace() is { } place)
             stream.Note(place);
     }
 
-    /// <summary>Blocks until the disk has everything. Returns what is wrong, or null.</summary>
+    /// <summary>Blocks until the whole stream is fsynced. Returns the error, or null.</summary>
     public string? Flush()
     {
         if (Stream is not { } stream)
@@ -167,7 +167,7 @@ internal sealed class AofFeed
         return error;
     }
 
-    /// <summary>On a turn of its own: fsyncs what clients have written with <c>always</c>, and answers them.</summary>
+    /// <summary>With <c>appendfsync always</c>, fsyncs the clients' writes in a separate turn and sends their replies.</summary>
     private void Fsync()
     {
         if (Stream is not { } stream)

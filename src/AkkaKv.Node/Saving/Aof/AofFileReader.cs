@@ -10,8 +10,8 @@ internal sealed class AofFileReader
     private readonly byte[] _chunk = new byte[64 * 1024];
 
     /// <param name="file">The file.</param>
-    /// <param name="from">Where its commands begin.</param>
-    /// <param name="size">Its size.</param>
+    /// <param name="from">The file position of the first command.</param>
+    /// <param name="size">The file's size.</param>
     /// <exception cref="IOException">The disk is broken.</exception>
     public AofFileReader(IDiskFile file, long from, long size)
     {
@@ -39,8 +39,8 @@ internal sealed class AofFileReader
     public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlock.IsAt(_file, offset);
 
     /// <summary>The checksum of a part of the file.</summary>
-    /// <param name="offset">Where it begins.</param>
-    /// <param name="length">Its length.</param>
+    /// <param name="offset">The file position of the part.</param>
+    /// <param name="length">The length of the part.</param>
     /// <param name="known">What the caller has already read from <paramref name="offset"/> on.</param>
     /// <exception cref="IOException">The disk is broken.</exception>
     public AofChecksum Sum(long offset, long length, ReadOnlySpan<byte> known)

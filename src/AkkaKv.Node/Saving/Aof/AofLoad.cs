@@ -11,18 +11,15 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Loads the append-only file of a node, and opens it for what comes. Where there is none yet, the first base is written from the RDB file if there is one, else from no data: so turning
-/// <c>appendonly</c> on in the settings loses nothing. (Redis begins with no data then.)
-/// </summary>
+/// <summary>Loads a node's append-only file and opens it for appending. If there is none yet, the first base is written from the RDB file, or empty if there is no RDB file either. So turning <c>appendonly</c> on in the settings loses nothing. (Redis starts empty in that case.)</summary>
 /// <param name="machine">The node's machine.</param>
 /// <param name="directory">The append-only file.</param>
-/// <param name="store">Where to, empty.</param>
-/// <param name="use">What the access clocks of keys mean.</param>
-/// <param name="settings">The files of the node.</param>
+/// <param name="store">The empty store to load into.</param>
+/// <param name="use">Converts between access clocks and the RDB's LRU or LFU data.</param>
+/// <param name="settings">The node's persistence settings.</param>
 /// <param name="replaySettings">Settings for the engine that replays commands.</param>
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
-/// <param name="log">Where to say what happens.</param>
+/// <param name="log">The log.</param>
 internal sealed class AofLoad(
     Machine machine, AofDirectory directory, Store store, IKeyUse use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
 {
@@ -72,13 +69,13 @@ internal sealed class AofLoad(
     /// <inheritdoc/>
     public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
 
-    /// <summary>The node runs, and its writer has the files: they are only read.</summary>
+    /// <summary>Whether the node is running and its writer owns the files, so that they may only be read.</summary>
     public bool IsLive { get; init; }
 
     /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
     public bool IsSameBoot { get; init; }
 
-    /// <summary>After loading: the increment to go on with. <see cref="TakeIncrement"/> passes it on.</summary>
+    /// <summary>After loading, the increment to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
     public IAofFile? Increment { get; private set; }
 
     /// <inheritdoc/>
@@ -100,7 +97,7 @@ internal sealed class AofLoad(
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
 
-                // An increment that could not be taken into use may follow the last one, without a command.
+                // The last increment with commands may be followed by an empty one, left by a failed switch.
                 var last = files.FindLast(file => LengthOf(file) > 0);
 
                 // Redis and older releases write checksum lines neither in the manifest nor in increments.
@@ -137,7 +134,7 @@ internal sealed class AofLoad(
         store.Dispose();
     }
 
-    /// <summary>Gives the increment away.</summary>
+    /// <summary>Transfers the ownership of the open increment to the caller.</summary>
     public IAofFile TakeIncrement()
     {
         var increment = Increment!;
@@ -189,7 +186,7 @@ internal sealed class AofLoad(
         Span<byte> magic = stackalloc byte[8];
         var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
 
-        // Empty or zeroed, it would pass for a file without commands.
+        // Without this check, an empty or zeroed base would be read as a file without commands.
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
             throw new AofFormatException("the base does not begin like an RDB file");
         var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
@@ -210,7 +207,7 @@ internal sealed class AofLoad(
     /// <summary>Loads the RDB at the beginning of a file; returns where it ends.</summary>
     private long LoadRdb(AofReplay replay, IDiskFile handle, CancellationToken cancellation)
     {
-        // Expired keys stay: commands behind them count on it.
+        // Expired keys are loaded too, because later commands rely on them.
         var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Get(Setting.RdbChecksum) });
         var chunk = new byte[1024 * 1024];
         for (long at = 0; ;)

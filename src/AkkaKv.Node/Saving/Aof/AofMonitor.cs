@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Shows the operator how the disk of the append-only file is doing: errors, stalls and latency. Used on the keyspace's turn.</summary>
+/// <summary>Reports errors, stalls and latency of the append-only file's disk to the operator. Used on the keyspace's turn.</summary>
 internal sealed class AofMonitor(ILog log)
 {
     private string? _shownError;
@@ -21,7 +21,7 @@ internal sealed class AofMonitor(ILog log)
             engine.ObserveLatency("aof-fsync-always", fsync, nowMs);
     }
 
-    /// <summary>Another stream begins.</summary>
+    /// <summary>Forgets the last error when a new stream begins.</summary>
     public void Reset() => _shownError = null;
 
     /// <summary>Logs errors and stalls as they come and go. Returns whether the disk works.</summary>

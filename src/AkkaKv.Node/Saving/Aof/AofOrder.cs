@@ -2,16 +2,16 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Something to be done by the writer when the disk has the stream up to an offset.</summary>
+/// <summary>An action that the AOF writer performs once the stream is fsynced up to an offset.</summary>
 /// <param name="Offset">The offset.</param>
 internal abstract record AofOrder(long Offset)
 {
-    /// <summary>Does it, on the writer's thread. Returns the file in which the stream goes on, or null if it does not.</summary>
+    /// <summary>Performs the action on the writer's thread. Returns the file in which the stream continues, or null if the stream ends.</summary>
     public abstract IAofFile? Perform(IAofFile file);
 
-    /// <summary>The stream goes on in another file.</summary>
-    /// <param name="Offset">From here on.</param>
-    /// <param name="Open">Makes the file; may throw what files throw, and the old file goes on.</param>
+    /// <summary>Continues the stream in another file.</summary>
+    /// <param name="Offset">The stream offset at which the new file begins.</param>
+    /// <param name="Open">Creates the new file. If it throws an I/O error, the old file stays in use.</param>
     /// <param name="Done">Called on the writer's thread with what went wrong, or null.</param>
     internal sealed record Switch(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofOrder(Offset)
     {
@@ -31,7 +31,7 @@ internal abstract record AofOrder(long Offset)
         }
     }
 
-    /// <summary>Somebody learns that the disk has the stream up to an offset.</summary>
+    /// <summary>Calls back once the stream is fsynced up to an offset.</summary>
     /// <param name="Offset">The offset.</param>
     /// <param name="Done">Called on the writer's thread.</param>
     internal sealed record Report(long Offset, Action Done) : AofOrder(Offset)
@@ -44,7 +44,7 @@ internal abstract record AofOrder(long Offset)
     }
 
     /// <summary>The stream ends.</summary>
-    /// <param name="Offset">Here.</param>
+    /// <param name="Offset">The offset at which the stream ends.</param>
     internal sealed record End(long Offset) : AofOrder(Offset)
     {
         public override IAofFile? Perform(IAofFile file) => null;

@@ -16,7 +16,7 @@ internal sealed class AofOrders
         }
     }
 
-    /// <summary>Adds an order behind the others.</summary>
+    /// <summary>Adds an order at the end of the queue.</summary>
     public void Add(AofOrder order)
     {
         lock (_gate)

@@ -7,10 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <summary>
 /// The open file and how much of the stream it has. <see cref="AofWriter"/> decides when to write and fsync, on one thread at a time; any thread may read the offsets.
 /// </summary>
-/// <remarks>
-/// Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are fsynced. After a failed fsync
-/// nobody knows which of them the disk has, so they are cut off and written again.
-/// </remarks>
+/// <remarks>Offsets count the bytes of the stream; the file also has a checksum line before each write. With <c>always</c>, written bytes stay in memory until they are fsynced. After a failed fsync it is unknown which of them reached the disk, so they are truncated and written again.</remarks>
 internal sealed class AofOutput
 {
     private readonly IClock _clock;
@@ -39,19 +36,19 @@ internal sealed class AofOutput
         (_file, _fsyncedLength, _clock) = (file, file.Length, clock);
     }
 
-    /// <summary>The file that takes the stream at present.</summary>
+    /// <summary>The file that the stream is currently written to.</summary>
     public IAofFile File => Volatile.Read(ref _file);
 
-    /// <summary>Up to where the operating system has the stream.</summary>
+    /// <summary>The stream offset written to the operating system.</summary>
     public long Written => Volatile.Read(ref _written);
 
-    /// <summary>Up to where the disk has it.</summary>
+    /// <summary>The stream offset that is fsynced.</summary>
     public long Fsynced => Volatile.Read(ref _fsynced);
 
     /// <summary>Whether some written bytes await an fsync.</summary>
     public bool HasUnsynced => _written > _fsynced;
 
-    /// <summary>How often an fsync has failed over bytes that could not be written again. Only a rewrite makes sure of those.</summary>
+    /// <summary>How often an fsync has failed for bytes that could not be written again. Only a rewrite makes those bytes durable.</summary>
     public int Doubts => Volatile.Read(ref _doubts);
 
     /// <summary>Whether the last fsync failed.</summary>
@@ -62,7 +59,7 @@ internal sealed class AofOutput
         (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _fsyncNanosecondsMax, 0));
 
     /// <summary>Writes the next bytes of the stream as one block.</summary>
-    /// <param name="length">How many.</param>
+    /// <param name="length">The number of bytes.</param>
     /// <param name="keepsUntilFsync">Whether they stay in memory until they are fsynced.</param>
     /// <exception cref="IOException">The disk is full or broken. No offset has moved.</exception>
     public void Write(long length, bool keepsUntilFsync)
@@ -104,7 +101,7 @@ internal sealed class AofOutput
         Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
         if (fsync.Failure is not null)
         {
-            // The bytes are not in memory any more.
+            // The bytes are no longer in memory, so they cannot be written again.
             Interlocked.Increment(ref _doubts);
             IsFsyncFailing = true;
             return;

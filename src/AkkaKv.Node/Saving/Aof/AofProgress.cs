@@ -4,7 +4,7 @@ namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>Tells the keyspace that the writer has made progress. The same message is posted each time, so that nothing is allocated.</summary>
 /// <param name="keyspace">The keyspace's mailbox.</param>
-/// <param name="look">What the keyspace does then.</param>
+/// <param name="look">The action that the keyspace runs on progress.</param>
 internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork
 {
     private int _isPosted;
@@ -16,7 +16,7 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
             keyspace.Post(this);
     }
 
-    /// <summary>Another writer begins.</summary>
+    /// <summary>Clears the pending flag for a new writer.</summary>
     public void Reset() => Volatile.Write(ref _isPosted, 0);
 
     /// <inheritdoc/>

@@ -12,9 +12,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Replays files of commands into a store, as a replica executes its master's stream: by an engine of its own, on whatever thread it is called.
-/// </summary>
+/// <summary>Replays files of commands into a store, as a replica executes its master's stream. It uses its own engine and runs on the calling thread.</summary>
 internal sealed class AofReplay : IDisposable
 {
     private const int ChunkSize = 1024 * 1024;
@@ -28,12 +26,12 @@ internal sealed class AofReplay : IDisposable
     private bool _hasRest;
 
     /// <param name="clock">The time at which commands are executed.</param>
-    /// <param name="store">Where to.</param>
-    /// <param name="settings">Settings of its own.</param>
-    /// <param name="log">Hears of what is left out.</param>
+    /// <param name="store">The store to load into.</param>
+    /// <param name="settings">Settings that only the replaying engine uses.</param>
+    /// <param name="log">Receives warnings about data that are left out.</param>
     public AofReplay(IClock clock, Store store, ServerSettings settings, ILog? log = null)
     {
-        // The limits were kept when the commands were executed first.
+        // The limits were enforced when the commands were first executed.
         settings.MaxMemory = 0;
         (_clock, _host) = (clock, new ReplayHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
@@ -43,10 +41,10 @@ internal sealed class AofReplay : IDisposable
     /// <summary>Whether a wrong checksum is an error.</summary>
     public bool VerifiesChecksums { get; init; } = true;
 
-    /// <summary>Where the data stand; null: nobody noted it behind the last command.</summary>
+    /// <summary>The replication position of the loaded data; null if none is recorded after the last command.</summary>
     public AofPlace? Place => _hasRest ? null : _place;
 
-    /// <summary>Commands that answered an error. Redis passes over them, too.</summary>
+    /// <summary>The number of commands that returned an error. Redis ignores them too.</summary>
     public long FailedCount { get; private set; }
 
     /// <summary>The texts of all libraries of functions that were loaded.</summary>
@@ -55,21 +53,21 @@ internal sealed class AofReplay : IDisposable
     /// <summary>The search indexes that were loaded.</summary>
     public IndexSet Indexes => IndexSet.Of(_engine.Indexes.GetDefinitionRequests());
 
-    /// <summary>Loads the search indexes that stood in an RDB.</summary>
+    /// <summary>Loads the search indexes from an RDB.</summary>
     public void LoadIndexes(IndexSet indexes) => _engine.Definitions.ReplaceIndexes(indexes);
 
-    /// <summary>Loads libraries that stood in an RDB; returns what is wrong, or null.</summary>
+    /// <summary>Loads the function libraries from an RDB. Returns the error, or null.</summary>
     public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
 
     /// <summary>Replays a file.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="from">Where its commands begin.</param>
-    /// <param name="size">Where it ends.</param>
+    /// <param name="from">The file position of the first command.</param>
+    /// <param name="size">The file's size.</param>
     /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that is lost.</param>
     /// <param name="progressed">Called with the number of bytes of each part that is done.</param>
-    /// <param name="cancellation">Nobody wants the data any more.</param>
-    /// <returns>Up to where it is whole: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. Nothing of a block that is cut short is executed.</returns>
-    /// <exception cref="AofFormatException">It is damaged; the message says where. What stands before that has been executed.</exception>
+    /// <param name="cancellation">Cancels the replay.</param>
+    /// <returns>The length of the intact part: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. No command of a truncated block is executed.</returns>
+    /// <exception cref="AofFormatException">The file is damaged; the message says where. The commands before the damage have been executed.</exception>
     /// <exception cref="IOException">The disk is broken.</exception>
     /// <exception cref="OperationCanceledException">By <paramref name="cancellation"/>.</exception>
     public long Run(IDiskFile file, long from, long size, bool beginsWithBlock = false, Action<long>? progressed = null, CancellationToken cancellation = default)
@@ -96,7 +94,7 @@ internal sealed class AofReplay : IDisposable
             _buffer.AsSpan(done, length - done).CopyTo(_buffer);
             (bufferAt, length) = (bufferAt + done, length - done);
 
-            // What a length asks for is given only if the file has as much.
+            // Allocate for a declared length only if the file really has that many bytes left.
             if (needed > size - bufferAt)
                 return EndAtIncomplete(session, file, bufferAt, size, wholeUntil);
             if (needed > _buffer.Length)
@@ -109,7 +107,7 @@ internal sealed class AofReplay : IDisposable
 
     private long NowMs => _clock.UnixMs();
 
-    /// <summary>Executes what is whole; returns how many bytes that is.</summary>
+    /// <summary>Executes the complete commands in the buffer. Returns the number of bytes consumed.</summary>
     private int Consume(ClientSession session, AofFileReader reader, Span<byte> bytes, long bufferAt, ref long wholeUntil, out long needed, out bool isTorn)
     {
         var (start, position) = (0, 0);
@@ -149,7 +147,7 @@ internal sealed class AofReplay : IDisposable
         return position;
     }
 
-    /// <summary>If an annotation is a checksum line, verifies its block before anything of that is executed. True: the write of the block was interrupted.</summary>
+    /// <summary>If an annotation is a checksum line, verifies its block before any command in it is executed. Returns true if the write of the block was interrupted.</summary>
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))
@@ -165,7 +163,7 @@ internal sealed class AofReplay : IDisposable
         return false;
     }
 
-    /// <summary>Null: the write of the block that begins here was interrupted.</summary>
+    /// <summary>Scans the next item. Returns null if the write of the block that begins here was interrupted.</summary>
     private static AofItem? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
@@ -213,7 +211,7 @@ internal sealed class AofReplay : IDisposable
     {
         if (at < size)
         {
-            // The buffer begins with what is incomplete.
+            // The buffer begins with the incomplete item.
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
             var length = file.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))

@@ -6,13 +6,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Rewrites of the append-only file, without a fork: the data as of now are written as a new base between the requests, as BGSAVE does, while commands go on in an increment of their
-/// own. The manifest is replaced when the base is whole; a rewrite that fails leaves everything loadable. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Rewrites the append-only file without a fork. A snapshot is written as the new base between requests, as BGSAVE does, while new commands go to a new increment. The manifest is replaced when the base is complete, so a failed rewrite leaves the files loadable. Used on the keyspace's turn.</summary>
 /// <param name="context">The node.</param>
 /// <param name="directory">The files.</param>
-/// <param name="schedule">Learns of each attempt.</param>
+/// <param name="schedule">Records the outcome of each attempt.</param>
 /// <param name="switched">Called when the stream goes on in a new increment.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
@@ -20,19 +17,19 @@ internal sealed class AofRewrite(
 {
     private RewriteKind _kind;
 
-    /// <summary>Whether one runs.</summary>
+    /// <summary>Whether a rewrite is running.</summary>
     public bool IsRunning => Running is not null;
 
-    /// <summary>How long the last one took; -1: there was none.</summary>
+    /// <summary>The duration of the last rewrite; -1 if there was none.</summary>
     public long LastSeconds { get; private set; } = -1;
 
-    /// <summary>For how long one has been running; -1: none runs.</summary>
+    /// <summary>The duration of the running rewrite so far; -1 if none is running.</summary>
     public long CurrentSeconds => Running is { } running ? (long)running.Elapsed.TotalSeconds : -1;
 
-    /// <summary>Whether the last one succeeded.</summary>
+    /// <summary>Whether the last rewrite succeeded.</summary>
     public bool LastOk { get; private set; } = true;
 
-    /// <summary>How many have begun.</summary>
+    /// <summary>How many rewrites have begun.</summary>
     public long Count { get; private set; }
 
     /// <summary>Keys written so far.</summary>
@@ -47,8 +44,8 @@ internal sealed class AofRewrite(
         set => context.Running.AofBase = value;
     }
 
-    /// <summary>Begins one, between two commands; false if that is not possible now: then it is scheduled.</summary>
-    /// <param name="kind">How the base goes together with the commands of its time.</param>
+    /// <summary>Begins a rewrite between two commands. If that is not possible now, schedules it and returns false.</summary>
+    /// <param name="kind">Where the commands go that are executed during the rewrite.</param>
     /// <param name="stream">With <see cref="RewriteKind.Continued"/> the stream, which goes on in a new increment.</param>
     public bool TryBegin(RewriteKind kind, AofStream? stream)
     {
@@ -86,7 +83,7 @@ internal sealed class AofRewrite(
         return true;
     }
 
-    /// <summary>One that runs is not wanted any more; everything stays as it is.</summary>
+    /// <summary>Cancels a running rewrite. The existing files stay as they are.</summary>
     public void Cancel()
     {
         if (Running is not { } running)

@@ -1,12 +1,12 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>How far the append-only file is: Off → AwaitsBase → On, and from On to AwaitsBase when a master's data replace the node's.</summary>
+/// <summary>The state of the append-only file: Off → AwaitsBase → On, and from On to AwaitsBase when a master's data replace the node's.</summary>
 internal enum AofState
 {
     /// <summary>Nothing is written.</summary>
     Off,
 
-    /// <summary>Commands are written behind a base that is not whole yet: what the manifest names is older and of itself consistent.</summary>
+    /// <summary>Commands are written, but their base is not complete yet. The manifest still names older files, which are consistent in themselves.</summary>
     AwaitsBase,
 
     /// <summary>The files have all data.</summary>

@@ -6,12 +6,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// The stream of commands on its way to the append-only file, on the keyspace's side: what is appended waits in memory for the writer. Used on the keyspace's turn.
-/// </summary>
+/// <summary>The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used on the keyspace's turn.</summary>
 internal sealed class AofStream
 {
-    /// <summary>When the disk has been at one thing for so long while replies wait for it, the operator is told.</summary>
+    /// <summary>If one disk operation takes longer than this while replies wait for it, a warning is logged.</summary>
     private const long StallMs = 1000;
 
     private readonly ReplicationBuffer _queue = new() { SizeMax = 1 };
@@ -26,9 +24,9 @@ internal sealed class AofStream
     private int _doubtsSettled;
 
     /// <param name="machine">Gives the clock and the workers.</param>
-    /// <param name="file">Where it goes.</param>
+    /// <param name="file">The file to append to.</param>
     /// <param name="policy"><c>appendfsync</c>.</param>
-    /// <param name="changed">Called on another thread when somebody waits and something was written, and when errors come or go.</param>
+    /// <param name="changed">Called on another thread after awaited progress, and when an error appears or clears.</param>
     public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
         _queue.Start(0);
@@ -45,13 +43,13 @@ internal sealed class AofStream
     /// <summary>Bytes that wait to be written.</summary>
     public long WaitingBytes => _queue.EndOffset - _writer.Written;
 
-    /// <summary>Memory of what waits, in bytes.</summary>
+    /// <summary>The memory used by the unwritten part of the stream, in bytes.</summary>
     public long MemoryUsage => _queue.MemoryUsage;
 
-    /// <summary>Up to where clients that wrote may be answered.</summary>
+    /// <summary>The stream offset up to which writes may be acknowledged.</summary>
     public long AnswerableOffset => IsAlways ? _writer.Fsynced : _writer.Written;
 
-    /// <summary>Whether an fsync has failed over bytes that could not be written again. A later fsync says nothing about them; only a rewrite does.</summary>
+    /// <summary>Whether an fsync has failed for bytes that could not be written again. A later fsync does not make them durable; only a rewrite does.</summary>
     public bool IsDoubtful => _writer.Doubts != _doubtsSettled;
 
     /// <summary>Up to where the stream is known to survive a loss of power.</summary>
@@ -60,7 +58,7 @@ internal sealed class AofStream
     /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
 
-    /// <summary>Whether the disk must have what was written before anybody is answered.</summary>
+    /// <summary>Whether writes must be fsynced before any reply is sent.</summary>
     public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
     /// <summary>Whether replies to writes have been waiting for long, because the disk is busy.</summary>
@@ -74,7 +72,7 @@ internal sealed class AofStream
     /// <param name="isAfterWrite">It belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
-    /// <summary>A piece of a command.</summary>
+    /// <summary>Appends a piece of a command.</summary>
     public void Append(ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (!_isInsideCommand)
@@ -95,7 +93,7 @@ internal sealed class AofStream
             _writer.Release(_queue.EndOffset);
     }
 
-    /// <summary>Notes where the data stand behind what was appended. The file gets nothing more of the stream before the next note, so that it always ends with one.</summary>
+    /// <summary>Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.</summary>
     public void Note(in AofPlace place)
     {
         if (place == _place && _notedAt == _queue.EndOffset)
@@ -108,7 +106,7 @@ internal sealed class AofStream
         _writer.Release(_notedAt);
     }
 
-    /// <summary>The keyspace's turn ends: the writer gets to know of what was appended.</summary>
+    /// <summary>At the end of a turn, wakes the writer if there are new bytes.</summary>
     public void EndTurn()
     {
         if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
@@ -117,11 +115,8 @@ internal sealed class AofStream
         _writer.Wake();
     }
 
-    /// <summary>
-    /// The stream goes on in another file from here. If the old one ends with a place, the new one has it on the disk before <paramref name="done"/> is called: a base states no place, so the
-    /// files that remain after a rewrite would have none.
-    /// </summary>
-    /// <param name="open">Makes the file; if it throws, the old one goes on.</param>
+    /// <summary>Continues the stream in another file. If the old file ends with a replication position, the new one repeats and fsyncs it before <paramref name="done"/> is called. A base records no position, so the files that remain after a rewrite would otherwise have none.</summary>
+    /// <param name="open">Creates the new file. If it throws, the old one stays in use.</param>
     /// <param name="done">Called on the writer's thread with what went wrong, or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)
     {
@@ -139,7 +134,7 @@ internal sealed class AofStream
     /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
-    /// <summary>Nothing more comes.</summary>
+    /// <summary>Ends the stream. The writer closes the file once it is fsynced.</summary>
     public void End() => _writer.Add(new AofOrder.End(EndOffset));
 
     private void Annotate(long second)

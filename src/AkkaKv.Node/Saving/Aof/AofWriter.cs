@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Decides when, and on which thread, the stream of commands is written and fsynced. What fails is tried again until it succeeds; meanwhile <see cref="Error"/> says what is wrong, and the
-/// unwritten bytes wait in memory.
-/// </summary>
+/// <summary>Decides when, and on which thread, the stream of commands is written and fsynced. A failed operation is retried until it succeeds. Meanwhile <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.</summary>
 /// <remarks>
 /// It has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one order. Writing a few bytes takes no longer than waking the
 /// worker, so the keyspace's thread does that itself while the worker sleeps (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
@@ -21,7 +18,7 @@ internal sealed class AofWriter
     /// <summary>After a write that took this long, the keyspace's thread leaves the disk to the worker for <see cref="SpareMs"/>.</summary>
     private const long SlowWriteMs = 10;
 
-    /// <summary>The same for an fsync.</summary>
+    /// <summary>Like <see cref="SlowWriteMs"/>, for an fsync.</summary>
     private const long SlowFsyncMs = 25;
 
     private const long SpareMs = 1000;
@@ -50,12 +47,12 @@ internal sealed class AofWriter
     private int _policy;
     private bool _isFsyncSuspended;
 
-    /// <summary>The worker keeps the file from one step to the next until it sleeps, and for good when it has closed it. Guarded by <see cref="_work"/>.</summary>
+    /// <summary>The worker owns the file from one step to the next until it sleeps, and permanently after closing it. Guarded by <see cref="_work"/>.</summary>
     private bool _workerHasFile;
 
     /// <param name="machine">Gives the clock and the workers.</param>
     /// <param name="stream">The stream. The file gets what is appended from now on.</param>
-    /// <param name="file">Where it goes.</param>
+    /// <param name="file">The file to append to.</param>
     /// <param name="policy"><c>appendfsync</c>.</param>
     /// <param name="changed">Called on the writing thread after progress that is awaited (<see cref="Await"/>), and when an error comes or goes.</param>
     public AofWriter(Machine machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
@@ -78,7 +75,7 @@ internal sealed class AofWriter
     /// <summary>The length of the file.</summary>
     public long FileLength => _output.File.Length;
 
-    /// <summary>What is wrong with the disk at present; null: nothing.</summary>
+    /// <summary>The current disk error, or null.</summary>
     public string? Error => Volatile.Read(ref _error);
 
     /// <summary>When the present write began, or the present fsync for which writes wait, by <see cref="IClock.MonotonicMs"/>; 0: there is none.</summary>
@@ -104,7 +101,7 @@ internal sealed class AofWriter
                 return;
             Volatile.Write(ref _isFsyncSuspended, value);
 
-            // A client may be waiting for what was written meanwhile.
+            // A client may be waiting for the fsync of bytes written during the suspension.
             _worker.Wake();
         }
     }
@@ -124,7 +121,7 @@ internal sealed class AofWriter
             _worker.Wake();
     }
 
-    /// <summary>On the thread that appends: writes what waits, unless it would need an fsync at once or could take long. Then it is left to the worker.</summary>
+    /// <summary>Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.</summary>
     public void TryWriteHere()
     {
         if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
@@ -153,7 +150,7 @@ internal sealed class AofWriter
             _worker.Wake();
     }
 
-    /// <summary>On the thread that appends: writes and fsyncs what waits, with <c>always</c> and while the disk is quick. False: it is left to the worker.</summary>
+    /// <summary>With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.</summary>
     /// <remarks>No client is answered before the fsync, so none waits longer for this; and it saves two thread switches.</remarks>
     public bool TryFsyncHere()
     {
@@ -186,14 +183,14 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Until <see cref="AwaitNothing"/>, nothing is gathered and all progress is reported. The caller must check the offsets afterwards.</summary>
+    /// <summary>Until <see cref="AwaitNothing"/>, writes are not delayed for batching and all progress is reported. The caller must check the offsets afterwards.</summary>
     public void Await()
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)
             _worker.Wake();
     }
 
-    /// <summary>Nobody waits any more.</summary>
+    /// <summary>Ends <see cref="Await"/>, because no reply or confirmation waits for the file any more.</summary>
     public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
 
     /// <summary>Performs an order when the disk has the stream up to the order's offset.</summary>
@@ -228,7 +225,7 @@ internal sealed class AofWriter
             EndBackgroundFsync();
             var now = _clock.MonotonicMs;
 
-            // Counted before the orders are looked at: what was released after an order belongs in the next file.
+            // Count before reading the orders: bytes released after an order belong in the next file.
             var released = CountReleased();
             var order = _orders.First;
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);
@@ -252,7 +249,7 @@ internal sealed class AofWriter
 
     private NextStep Sleep(long waiting, bool awaitsBytes, long waitMs)
     {
-        // While it gathers, only a client that begins to wait wakes it early. Otherwise the next bytes do.
+        // While the worker batches bytes, only a client that begins to wait wakes it early. When it is idle, the next bytes wake it.
         Interlocked.Exchange(ref _state, waiting > 0 ? Gathering : Idle);
         var hasNews = waiting > 0 ? !_pacing.IsAwaited && Volatile.Read(ref _isAwaited) == 1 : awaitsBytes && CountReleased() > 0;
         if (hasNews)
@@ -307,7 +304,7 @@ internal sealed class AofWriter
                 _pacing.Fsynced(_clock.MonotonicMs);
             }
 
-            // The system takes writes into its cache even while the disk fails.
+            // A successful write does not clear an fsync error: the system accepts writes into its cache even while the disk fails.
             var hadError = !_output.IsFsyncFailing && Interlocked.Exchange(ref _error, null) is not null;
             Tell(isNews: hadError, isProgress: step == AofStep.Fsync || !FsyncsAtOnce);
         }

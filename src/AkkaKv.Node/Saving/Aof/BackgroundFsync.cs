@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Runs one fsync at a time on a worker of its own, so that the writer can go on meanwhile: replies wait for writes, and an fsync may take long.
 /// Everything but <see cref="IsRunning"/> belongs to the writer.
 /// </summary>
-/// <param name="workers">Gives the worker.</param>
+/// <param name="workers">Starts the worker.</param>
 /// <param name="ended">Called on the worker when the disk has answered.</param>
 internal sealed class BackgroundFsync(IWorkers workers, Action ended)
 {
@@ -26,7 +26,7 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
 
     /// <summary>Begins an fsync; none may be running.</summary>
     /// <param name="file">The file. It must stay open.</param>
-    /// <param name="offset">Up to where the stream is written in it.</param>
+    /// <param name="offset">The stream offset written to the file so far.</param>
     /// <param name="nowNanoseconds">The time.</param>
     public void Begin(IAofFile file, long offset, long nowNanoseconds)
     {
@@ -76,9 +76,9 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
     }
 
     /// <summary>The outcome of an fsync.</summary>
-    /// <param name="Offset">Up to where the disk has the stream, if there is no failure.</param>
+    /// <param name="Offset">The stream offset that is fsynced, unless the fsync failed.</param>
     /// <param name="Length">How long the file was when the fsync began.</param>
-    /// <param name="BegunAtNanoseconds">When that was.</param>
-    /// <param name="Failure">Why the disk may not have the bytes; null: it has them.</param>
+    /// <param name="BegunAtNanoseconds">When the fsync began.</param>
+    /// <param name="Failure">The error; null if the fsync succeeded.</param>
     public readonly record struct Result(long Offset, long Length, long BegunAtNanoseconds, Exception? Failure);
 }

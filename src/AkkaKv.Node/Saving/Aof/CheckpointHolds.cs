@@ -16,12 +16,12 @@ internal sealed class CheckpointHolds
         return _lastNumber;
     }
 
-    /// <summary>Returns false if it had ended already.</summary>
+    /// <summary>Ends a hold. Returns false if it had already ended.</summary>
     public bool End(long number) => _active.RemoveAll(hold => hold.Number == number) > 0;
 
-    /// <summary>Returns false if there was none.</summary>
+    /// <summary>Ends all holds. Returns false if there was none.</summary>
     public bool EndAll() => _active.RemoveAll(static _ => true) > 0;
 
-    /// <summary>Whether this hold or an older one lasts.</summary>
+    /// <summary>Whether this hold or an older one is still active.</summary>
     public bool LastsUpTo(long number) => _active.Count > 0 && _active[0].Number <= number;
 }

@@ -2,15 +2,12 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Replies that wait until what they are about is safe. The append-only file must have it: the system, so that the death of the process loses nothing, or with <c>always</c> the disk; and in a shard with a quorum
-/// a majority of the data nodes. Whatever waits at the same time shares one write, one fsync and one confirmation, while the keyspace goes on with other requests. Used on the keyspace's turn.
-/// </summary>
+/// <summary>Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one write, one fsync and one confirmation, while the keyspace executes other requests. Used on the keyspace's turn.</summary>
 /// <param name="clock">Times the wait for a majority.</param>
 /// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
 internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 {
-    /// <summary>What a client is told whose command was executed, when nobody knows whether that will last. No library repeats a command because of it.</summary>
+    /// <summary>The error for a command that was executed but may not survive a failover. No client library retries a command on this error.</summary>
     public const string UnknownOutcome = "UNKNOWNOUTCOME The command was executed, and it is not known whether a majority of the data nodes has it";
 
     private readonly Queue<Held> _held = new();
@@ -18,24 +15,22 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.</summary>
     private readonly Queue<Held> _heldForFile = new();
 
-    /// <summary>The stream to the file; null while there is none, or while nobody relies on it.</summary>
+    /// <summary>The stream to the append-only file; null while there is none, or while replies do not depend on it.</summary>
     public AofStream? Stream { get; private set; }
 
-    /// <summary>Holds that replies wait for, too. <see cref="Look"/> must follow the end of one.</summary>
+    /// <summary>The checkpoint holds, which also delay replies. Call <see cref="Look"/> after one ends.</summary>
     public CheckpointHolds Checkpoints { get; } = new();
 
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
-    /// <summary>
-    /// The file takes nothing, so this turn refuses the writes of clients. What goes to the stream nevertheless, as keys that have expired, nobody is told of: such replies do not wait.
-    /// </summary>
+    /// <summary>Whether this turn refuses client writes because the append-only file cannot be written. Changes that still reach the stream, such as expired keys, are not acknowledged to any client, so replies do not wait for them.</summary>
     public bool AreWritesRefused { get; set; }
 
-    /// <summary>The place in the stream behind which a client's writes of this turn would be; for <see cref="HasWrittenSince"/>.</summary>
+    /// <summary>The stream offset after which a client's next writes in this turn would go; for <see cref="HasWrittenSince"/>.</summary>
     public long Place => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
-    /// <summary>Whether nobody waits.</summary>
+    /// <summary>Whether no reply is held.</summary>
     public bool IsEmpty => _held.Count == 0 && _heldForFile.Count == 0;
 
     private long Now => clock.MonotonicMs;
@@ -49,16 +44,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         Look();
     }
 
-    /// <summary>Whether a client has written since that place was taken.</summary>
+    /// <summary>Whether a client has written since the stream ended at this offset.</summary>
     public bool HasWrittenSince(long place) => Stream is { } stream && stream.EndOffset > place;
 
     /// <summary>Whether a connection's output must wait; it is then released by this gate.</summary>
     /// <param name="connection">The connection, which is not held already.</param>
     /// <param name="isAfterWrite">Whether the output belongs to a request that wrote.</param>
-    /// <param name="isAboutData">Whether the output may tell of data.</param>
+    /// <param name="isAboutData">Whether the output may expose data.</param>
     public bool Holds(IHeldConnection connection, bool isAfterWrite, bool isAboutData)
     {
-        // The own file is one of those that a majority has.
+        // With a quorum, the master's own file already counts towards the majority, so there is no separate wait for it.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
@@ -73,10 +68,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return true;
     }
 
-    /// <summary>Takes output that a replaced master wrote before a majority had what it is about. Nothing can confirm it any more, so it fails as soon as its turn comes.</summary>
+    /// <summary>Holds output that a replaced master produced before a majority had the writes behind it. Those writes can no longer be confirmed, so the output fails as soon as it reaches the head of the queue.</summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new Held(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>Looks once more whether anybody has to wait. A failover does not wait for a checkpoint.</summary>
+    /// <summary>Releases the replies that are ready, and returns whether any is still held. It ends all checkpoint holds first, because a failover does not wait for them.</summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
@@ -91,7 +86,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
             Look();
     }
 
-    /// <summary>The file or other data nodes have made progress, the file has failed, or time has passed.</summary>
+    /// <summary>Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.</summary>
     public void Look()
     {
         if (_heldForFile.Count > 0)
@@ -100,12 +95,12 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
             Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
     }
 
-    /// <summary>This node is a master no longer: clients that wait for a majority learn that the outcome is unknown.</summary>
+    /// <summary>This node is no longer the master: replies that still wait for a majority fail with an unknown outcome.</summary>
     public void GiveUpQuorum()
     {
         Checkpoints.EndAll();
 
-        // What a majority has by now is known.
+        // First release the replies whose writes a majority already has.
         Look();
 
         // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
@@ -139,7 +134,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
                 if (error is null)
                     return;
 
-                // The writes that the replies are about were executed, and the file does not have them.
+                // The writes behind these replies were executed, but are not in the file.
                 held.Connection.FailHeld($"MISCONF The command was executed, but the AOF file does not have it yet: {error}");
             }
             else if (held.Elsewhere > elsewhere)
@@ -162,16 +157,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         if (!stream.HoldsReplies(isAfterWrite))
             return false;
 
-        // The writer tells of its progress from here on; what it did before it knew is seen by looking once more.
+        // The writer reports progress only after Await, so check once more for progress made before that.
         stream.Writer.Await();
         return stream.HoldsReplies(isAfterWrite);
     }
 
     /// <summary>A reply that waits.</summary>
-    /// <param name="Connection">Whose it is.</param>
-    /// <param name="InFile">What the file must have; 0: nothing.</param>
-    /// <param name="Elsewhere">What a majority must have; 0: nothing.</param>
-    /// <param name="Until">When the client is told that nobody knows.</param>
+    /// <param name="Connection">The client's connection.</param>
+    /// <param name="InFile">The stream offset that the append-only file must reach; 0: none.</param>
+    /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
+    /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
     /// <param name="Checkpoint">The newest hold that must have ended; 0: none.</param>
     /// <param name="IsInDoubt">See <see cref="HoldInDoubt"/>.</param>
     private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);

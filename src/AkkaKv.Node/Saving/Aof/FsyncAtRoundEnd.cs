@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, on a turn of the keyspace on that same thread.
 /// Used on the keyspace's turn.
 /// </summary>
-/// <param name="network">Knows when the round ends.</param>
+/// <param name="network">Runs a callback at the end of the socket thread's round.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="fsync">Writes and fsyncs.</param>
 internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWork
@@ -28,7 +28,7 @@ internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Actio
     /// <summary>Another stream begins.</summary>
     public void Reset() => _leftAt = -1;
 
-    /// <summary>Leaves what has been appended so far to the writer's worker.</summary>
+    /// <summary>Leaves the bytes appended so far to the writer's worker.</summary>
     public void Leave(AofStream stream) => _leftAt = stream.EndOffset;
 
     /// <inheritdoc/>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Which replication offset the disk has reached: pairs of offsets of the file's stream and of replication, as of the ends of turns. Not every turn is noted, so the answer may be
-/// older than the truth, by no more than what was executed while the disk was at one thing.
-/// </summary>
+/// <summary>Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded at the ends of turns. Not every turn is recorded, so the result may lag by at most the commands executed during one disk operation.</summary>
 internal sealed class FsyncedOffsets
 {
     private const int PairsMax = 64;
@@ -14,10 +11,10 @@ internal sealed class FsyncedOffsets
     /// <summary>The replication offset up to which the disk has everything.</summary>
     public long Reached { get; private set; }
 
-    /// <summary>A turn ends.</summary>
+    /// <summary>Records the offsets at the end of a turn.</summary>
     /// <param name="file">The end of the file's stream.</param>
     /// <param name="replication">The replication offset.</param>
-    /// <param name="fsynced">Up to where the disk has the file's stream.</param>
+    /// <param name="fsynced">The offset up to which the file's stream is persisted.</param>
     public void Note(long file, long replication, long fsynced)
     {
         while (_pairs.TryPeek(out var first) && first.File <= fsynced)

@@ -6,7 +6,7 @@ internal interface IHeldConnection
     /// <summary>Replaces the waiting replies by an error. <see cref="ReleaseHeld"/> follows.</summary>
     void FailHeld(string error);
 
-    /// <summary>It is not known whether a majority has what the waiting replies are about. <see cref="ReleaseHeld"/> follows.</summary>
+    /// <summary>Fails the waiting replies, because it is unknown whether a majority has their writes. <see cref="ReleaseHeld"/> follows.</summary>
     /// <param name="endsAnyway">Whether the connection is about to end.</param>
     void FailHeldUnknown(bool endsAnyway);
 

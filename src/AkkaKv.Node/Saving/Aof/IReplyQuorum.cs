@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>What the <see cref="CommitGate"/> needs to know of the shard's quorum.</summary>
+/// <summary>The state of the shard's quorum, as the <see cref="CommitGate"/> needs it.</summary>
 internal interface IReplyQuorum
 {
     /// <summary>Whether the shard has a quorum.</summary>
@@ -12,7 +12,7 @@ internal interface IReplyQuorum
     /// <summary>Whether a reply sent now could show data that no majority has, or that another master may have changed.</summary>
     bool HoldsReplies { get; }
 
-    /// <summary>The replication offset of what is executed.</summary>
+    /// <summary>The replication offset after the commands executed so far.</summary>
     long Offset { get; }
 
     /// <summary>The replication offset up to which clients may be answered.</summary>

@@ -32,37 +32,37 @@ internal sealed class NodeAof
         _feed = new AofFeed(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
     }
 
-    /// <summary>Holds back replies until the disk has what they are about.</summary>
+    /// <summary>Holds replies until their writes are in the append-only file.</summary>
     public CommitGate Commits { get; }
 
     /// <summary>The files.</summary>
     public AofDirectory Directory => _directory;
 
-    /// <summary>Whether commands go to the file, or are to.</summary>
+    /// <summary>Whether <c>appendonly</c> is on, even if the base is not complete yet.</summary>
     public bool IsEnabled => _state != AofState.Off;
 
-    /// <summary>Whether the base is being written without which the file cannot be loaded.</summary>
+    /// <summary>Whether the first base is being written. The append-only file cannot be loaded without it.</summary>
     public bool IsWritingBase => _state == AofState.AwaitsBase && _rewrite.IsRunning;
 
-    /// <summary>What is wrong with the disk, as writing clients are told; null: nothing.</summary>
+    /// <summary>The error for writing clients while the file cannot be written; otherwise null.</summary>
     public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
 
-    /// <summary>Where the stream goes; null while there is nowhere.</summary>
+    /// <summary>The open stream to the file, or null.</summary>
     public AofStream? Stream => _feed.Stream;
 
     /// <summary>Whether the stream may be relied on: the files have all data.</summary>
     public bool IsComplete => _state == AofState.On;
 
-    /// <summary>Whether the files can be loaded: what is written now, or what BGREWRITEAOF has left while the append-only file is off.</summary>
+    /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
 
-    /// <summary>The replication offset up to which the disk has everything.</summary>
+    /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
-    /// <summary>The replication offset up to which the file has everything, and how safely, as <c>appendfsync</c> says; null: there is no file that could be relied on.</summary>
+    /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>. The offset is null if there is no file to rely on.</summary>
     public (long? Offset, KeptBy By) Kept => !IsComplete || _context.Host.GetPlace() is null ? (null, KeptBy.Memory) : _feed.Kept;
 
-    /// <summary>The data were loaded from the file: what is written from now on follows them.</summary>
+    /// <summary>Continues appending to the last increment after the data were loaded from the files.</summary>
     public void Continue(IAofFile increment)
     {
         _state = AofState.On;
@@ -98,7 +98,7 @@ internal sealed class NodeAof
         effects.On(Setting.AofRewriteMinSize, size => _schedule.MinSize = size);
     }
 
-    /// <summary>The data were replaced by those of a master: what the files have is another history, until they are written anew.</summary>
+    /// <summary>A full resynchronisation has replaced the data. The files belong to another history until they are rewritten.</summary>
     public void DataReplaced()
     {
         if (_state == AofState.Off)
@@ -123,28 +123,26 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>
-    /// The keyspace's turn begins: whether writes are refused is the same for all of it, so that no reply is taken for one that says nothing of a write while the file gets better or worse.
-    /// </summary>
+    /// <summary>Decides at the start of a turn whether writes are refused. This stays fixed for the turn, so that the reply to a write is never mistaken for one that need not wait when a disk error appears or clears meanwhile.</summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
         Commits.AreWritesRefused = _errorOfTurn is not null;
     }
 
-    /// <summary>The keyspace's turn ends: the writer gets what it has produced.</summary>
+    /// <summary>At the end of a turn, hands the turn's commands to the writer.</summary>
     public void EndTurn(long replicationOffset) => _feed.EndTurn(replicationOffset, IsComplete);
 
-    /// <summary>A client waits until the disk has what was written: it is told when the disk has made progress.</summary>
+    /// <summary>Has the writer report its progress, because a client waits for an fsync.</summary>
     public void AwaitFsync() => Stream?.Writer.Await();
 
     /// <inheritdoc cref="AofFeed.Flush"/>
     public string? Flush() => _feed.Flush();
 
-    /// <summary>The node ends. Returns why that would lose data, or null.</summary>
+    /// <summary>Flushes the file at shutdown. Returns why stopping now would lose data, or null.</summary>
     public string? FlushAtEnd()
     {
-        // The node may be told to stay because of this: then the base must still come.
+        // This error may abort the shutdown, so the rewrite of the base must not be cancelled.
         if (_state == AofState.AwaitsBase)
             return "the append-only file is not written yet";
         if (Stream is { IsDoubtful: true })
@@ -155,7 +153,7 @@ internal sealed class NodeAof
         return Flush();
     }
 
-    /// <summary>The node is gone; what was not flushed is not waited for.</summary>
+    /// <summary>Closes the file without waiting for unflushed bytes.</summary>
     public void Dispose()
     {
         _rewrite.Cancel();
@@ -198,7 +196,7 @@ internal sealed class NodeAof
         if (_state != AofState.Off)
             return null;
 
-        // A base that nothing was to follow would take the place of the one that begins here.
+        // A running rewrite without an increment would otherwise replace the base that begins here.
         _rewrite.Cancel();
         _state = AofState.AwaitsBase;
         if (IsSaving || _context.Engine.Propagation.IsInGroup)
@@ -229,7 +227,7 @@ internal sealed class NodeAof
         return null;
     }
 
-    /// <summary>Begins a rewrite, or has it begin as soon as there is room for a snapshot; false: the disk does not let it.</summary>
+    /// <summary>Begins a rewrite, or schedules it until a snapshot can be taken. Returns false on a disk error.</summary>
     private bool BeginRewrite()
     {
         var kind = _state switch
@@ -251,7 +249,7 @@ internal sealed class NodeAof
             return false;
         }
 
-        // The increment that ends here must end with a place, too.
+        // The old increment must also end with a replication position.
         if (kind == RewriteKind.Continued)
             _feed.NotePlace();
         if (!_rewrite.TryBegin(kind, Stream))
@@ -264,7 +262,7 @@ internal sealed class NodeAof
         if (fresh is not null)
             Open(fresh);
 
-        // The file that begins here begins with no database selected.
+        // The new increment begins with no database selected.
         _context.Engine.Propagation.ForgetSelectedDatabase();
         return true;
     }
@@ -289,7 +287,7 @@ internal sealed class NodeAof
             Stream?.Rewritten();
         if (!succeeded && kind == RewriteKind.Fresh)
         {
-            // What follows a base that is not there is of no use; the next try begins a file of its own.
+            // An increment without its base is useless. The next attempt begins a new one.
             _feed.Close();
             _directory.DropFresh();
             _schedule.IsScheduled = _state == AofState.AwaitsBase;

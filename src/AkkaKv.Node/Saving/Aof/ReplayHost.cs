@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// What an engine needs around it that replays a file: it is a replica, so that nothing expires or is evicted before the file says so, and has no clients, no replicas and no process to
-/// control.
-/// </summary>
+/// <summary>The host of the engine that replays an append-only file. It acts as a replica, so that keys expire or are evicted only when the file says so. It has no clients, no replicas and no process to control.</summary>
 internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not while a file is loaded";
@@ -42,7 +39,7 @@ internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerContro
     /// <inheritdoc/>
     public void Diverged()
     {
-        // Nobody follows what is being replayed.
+        // Nothing to do: a replay has no replicas.
     }
 
     /// <inheritdoc/>

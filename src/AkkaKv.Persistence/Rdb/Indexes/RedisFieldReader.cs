@@ -5,7 +5,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// <summary>Turns one field of a schema, as Redis's search module saves it, into its words in FT.CREATE.</summary>
 internal static class RedisFieldReader
 {
-    // The first encodings that have something.
+    // The encoding versions that introduced each attribute.
     private const int PathVersion = 18;
     private const int VectorSizeVersion = 20;
     private const int MultiVectorVersion = 21;
@@ -42,12 +42,12 @@ internal static class RedisFieldReader
         Flat,
         Hnsw,
 
-        /// <summary>A buffer in front of one of the graphs.</summary>
+        /// <summary>A write buffer in front of one of the graph algorithms.</summary>
         Tiered,
         Vamana,
     }
 
-    /// <summary>A string without the zero that ends it.</summary>
+    /// <summary>Reads a string and strips its terminating zero.</summary>
     public static byte[] TakeText(this ModuleFields fields) => fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
 
     /// <exception cref="InvalidDataException">The fields are not those of a schema.</exception>
@@ -59,7 +59,7 @@ internal static class RedisFieldReader
         words.Add(name);
         var (kind, options) = ((Kind)fields.TakeNumber(), fields.TakeNumber());
 
-        // Its place among the sortable fields.
+        // Skip the field's index among the sortable fields.
         Skip(fields, 1);
         ReadKind(fields, kind, words);
         words.AddIf(Has(NoStem), "NOSTEM").AddIf(Has(Phonetic), "PHONETIC", "dm:en").AddIf(Has(SuffixTrie), "WITHSUFFIXTRIE")
@@ -74,7 +74,7 @@ internal static class RedisFieldReader
         switch (kind)
         {
             case Kind.Text:
-                // Its place among the text fields.
+                // Skip the field's index among the text fields.
                 Skip(fields, 1);
                 words.Add("TEXT").Add("WEIGHT").Add(fields.TakeDouble());
                 break;
@@ -107,7 +107,7 @@ internal static class RedisFieldReader
         {
             algorithm = (Algorithm)fields.TakeNumber();
 
-            // When the buffer is emptied.
+            // Skip the threshold at which the buffer is emptied.
             Skip(fields, 1);
         }
 
@@ -131,7 +131,7 @@ internal static class RedisFieldReader
                 words.Add("HNSW");
                 break;
             case Algorithm.Vamana:
-                // Its compression and the sizes of its graph, and its epsilon.
+                // Skip the compression, the graph's sizes and the epsilon.
                 Skip(fields, 5);
                 fields.TakeDouble();
                 words.Add("SVS-VAMANA");

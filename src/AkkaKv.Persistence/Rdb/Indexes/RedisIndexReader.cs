@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>Turns one index, as Redis's search module saves it, into the requests that made it. Whether their options are served is for FT.CREATE to say.</summary>
+/// <summary>Converts one index, as Redis's search module saves it, into the requests that create it. FT.CREATE later decides whether their options are supported.</summary>
 /// <remarks>
 /// The encodings 17 to 27 are known: from RediSearch 2.0 to Redis 8. A later one is tried as the last of them. Every field names its kind, so a change of the layout ends in an
 /// <see cref="InvalidDataException"/>.
@@ -76,7 +76,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
             create.Add("PREFIX").AddCounted(prefixes);
         foreach (var option in (string[])["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"])
         {
-            // Older versions save names such as __score for the three fields that nobody has named.
+            // Older versions save default names such as __score for the three fields when the user has set none.
             if (fields.TakeNumber() != 0 && fields.TakeText() is var text && !IsDefaultField(text))
                 create.Add(option).Add(text);
         }
@@ -92,7 +92,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
     private static bool IsDefaultField(ReadOnlySpan<byte> name) => name.SequenceEqual("__language"u8) || name.SequenceEqual("__score"u8) || name.SequenceEqual("__payload"u8);
 
-    /// <summary>Each word has a list of its groups. Returns whether there is any.</summary>
+    /// <summary>Skips the synonyms, each a word with a list of its groups. Returns whether there were any.</summary>
     private bool SkipSynonyms()
     {
         var words = fields.TakeNumber();

@@ -22,6 +22,6 @@ internal sealed class RequestWords
 
     public RequestWords AddIf(bool condition, params string[] words) => condition ? words.Aggregate(this, (all, word) => all.Add(word)) : this;
 
-    /// <summary>The number of the words, and the words.</summary>
+    /// <summary>Adds the number of words, and then the words.</summary>
     public RequestWords AddCounted(List<byte[]> words) => words.Aggregate(Add((ulong)words.Count), (all, word) => all.Add(word));
 }

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>What an RDB says about search indexes, in our auxiliary field or in the data of Redis's and Valkey's search modules.</summary>
+/// <summary>The search indexes in an RDB, from our auxiliary field or from the data of Redis's and Valkey's search modules.</summary>
 public sealed class SavedIndexes
 {
     /// <summary>The module type of the keys that FT.SUGADD makes.</summary>
@@ -19,10 +19,10 @@ public sealed class SavedIndexes
     /// <summary>The requests that make the indexes and their aliases, each index before its aliases.</summary>
     public List<byte[][]> Requests { get; } = [];
 
-    /// <summary>Whether Redis has saved them. It serves options that are refused here.</summary>
+    /// <summary>Whether Redis saved the indexes. It supports options that are refused here.</summary>
     public bool AreForeign { get; private set; }
 
-    /// <summary>A sentence for each thing of a search module that was left out.</summary>
+    /// <summary>One message for each part of a search module's data that was left out.</summary>
     public IReadOnlyList<string> Losses =>
         _suggestionKeys > NamedKeysMax ? [.. _losses, $"{_suggestionKeys - NamedKeysMax} more keys with suggestions are left out"] : _losses;
 
@@ -32,7 +32,7 @@ public sealed class SavedIndexes
     internal void ReadAux(ReadOnlySpan<byte> value) =>
         Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
 
-    /// <summary>Returns whether the data that follow are a search module's. <paramref name="fields"/> is to collect them for <see cref="ReadModule"/>; null if they are passed over.</summary>
+    /// <summary>Returns whether the data that follow belong to a search module. <paramref name="fields"/> collects them for <see cref="ReadModule"/>, and is null if they are skipped.</summary>
     internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
     {
         fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
@@ -76,7 +76,7 @@ public sealed class SavedIndexes
             }
             catch (InvalidDataException)
             {
-                // Nothing marks where the next one begins.
+                // The following indexes are lost too, because nothing marks where the next one begins.
                 _losses.Add($"The search index {index.QuotedName} and {count - 1} after it are left out, because Redis's encoding {fields.Version} cannot be read. Create them again with FT.CREATE");
                 return;
             }

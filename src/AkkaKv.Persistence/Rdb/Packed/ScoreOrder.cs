@@ -6,7 +6,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// <summary>The order in which a listpack of members and scores has to be.</summary>
 internal static class ScoreOrder
 {
-    /// <summary>Whether members with scores, which have been checked, stand as the store has them: ascending by score, then as bytes.</summary>
+    /// <summary>Whether a validated listpack of members and scores is in the store's order: ascending by score, then by the member's bytes.</summary>
     public static bool IsKept(ReadOnlySpan<byte> pack)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];

@@ -16,7 +16,7 @@ internal static class ScoreText
             return true;
         }
 
-        // Digits only from here on: no names that .NET knows and C does not.
+        // Require a digit or a point first, to reject names that .NET accepts and C does not.
         return Utf8Parser.TryParse(text, out score, out var used) && used == text.Length && unsigned[0] is (>= (byte)'0' and <= (byte)'9') or (byte)'.'
             && !double.IsNaN(score);
     }

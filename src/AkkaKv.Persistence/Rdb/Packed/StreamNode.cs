@@ -24,7 +24,7 @@ internal ref struct StreamNode
         _at = Listpack.First(listpack);
     }
 
-    /// <summary>Checks a listpack that is well-formed as such, and that each id is above <paramref name="last"/>, the last live one, which it moves on.</summary>
+    /// <summary>Checks a well-formed listpack as a stream node. Each id must be above <paramref name="last"/>, the last live id, which is updated.</summary>
     /// <remarks>A deleted id sets no limit: XSETID lets lower ones follow it.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
@@ -56,7 +56,7 @@ internal ref struct StreamNode
             return false;
         isDeleted = (flags & DeletedFlag) != 0;
 
-        // The halves are unsigned and the differences wrap around, as they do where they are made.
+        // The halves of an id are unsigned, and their differences wrap around, as they did when they were computed.
         id = new RdbStreamId(unchecked(master.Ms + (ulong)ms), unchecked(master.Sequence + (ulong)sequence));
         var (fields, parts) = (masterFields, masterFields + 3);
         if ((flags & SameFieldsFlag) == 0)

@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// total bytes (u32), offset of the last entry (u32), number of entries (u16, 65535: more than fit), entries, 0xFF
 /// entry: length of the one before (1 byte, or 0xFE and u32), encoding, content
 /// </code>
-/// Little-endian, except for the lengths of strings. Bytes from outside are checked once by <see cref="Check"/>; the rest relies on it.
+/// Little-endian, except for the lengths of strings. Untrusted bytes are validated once by <see cref="Check"/>; the other methods rely on that.
 /// </summary>
 internal static class Ziplist
 {
@@ -63,7 +63,7 @@ internal static class Ziplist
 
     private static int PreviousSize(byte first) => first < LongPrevious ? 1 : 5;
 
-    /// <summary>Whether a whole entry is there, which knows the length of the one before it.</summary>
+    /// <summary>Whether the entry is complete and stores the correct length of the previous entry.</summary>
     private static bool TryCheckEntry(ReadOnlySpan<byte> rest, int previous, out int length)
     {
         length = 0;
@@ -97,7 +97,7 @@ internal static class Ziplist
         return true;
     }
 
-    /// <summary>Bytes of the encoding and of the content behind it.</summary>
+    /// <summary>The lengths of an entry's encoding header and of its content.</summary>
     private static (int Head, int Length) Shape(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < 0b0100_0000 => (1, entry[0]),

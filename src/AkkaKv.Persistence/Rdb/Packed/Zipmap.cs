@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// number of pairs (1 byte, 254 and more: unknown), then for each pair: length, field, length, unused bytes (1 byte), value, unused; then 0xFF
 /// length: 1 byte, or 0xFE and u32
 /// </code>
-/// Bytes from outside are checked once by <see cref="Check"/>; the rest relies on it.
+/// Untrusted bytes are validated once by <see cref="Check"/>; the other methods rely on that.
 /// </summary>
 internal static class Zipmap
 {
