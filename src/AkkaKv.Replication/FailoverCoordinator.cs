@@ -87,7 +87,7 @@ public sealed class FailoverCoordinator
     {
         if (!IsUnderWay)
             return;
-        outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} dropped: this node was told another role"));
+        outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} dropped: this node was assigned another role"));
         End(outbox);
     }
 

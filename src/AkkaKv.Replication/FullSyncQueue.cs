@@ -89,9 +89,9 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         {
             var idleMs = now - slow.BusySince;
             if (isTooMuch && idleMs >= KeptGraceMs)
-                Drop(slow, $"{keptBytes} bytes are kept for its snapshot, which it does not take", outbox);
+                Drop(slow, $"it is not reading its snapshot, which retains {keptBytes} bytes of memory", outbox);
             else if (idleMs >= Settings.StallMs && (_taking.Count > 1 || _waiting.Count > 0))
-                Drop(slow, $"it has taken nothing of its snapshot for {idleMs} ms, and others wait for it", outbox);
+                Drop(slow, $"it has read nothing of its snapshot for {idleMs} ms, and others wait for it", outbox);
         }
 
         GoOn(now, outbox);

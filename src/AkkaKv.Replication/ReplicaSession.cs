@@ -160,7 +160,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         _watchedAt = now;
         if (tick.IsOverrun)
         {
-            Close("what it needs next is no longer kept: it fell behind by more than the output buffer limit, or the history was replaced", false, outbox);
+            Close("the part of the stream that it needs is no longer kept: it fell behind by more than the output buffer limit, or the history was replaced", false, outbox);
             return;
         }
 

@@ -106,7 +106,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
                 break;
             case UpstreamInput.TryAgain when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
-                Leave("Connecting to the master anew, by changed settings", now, outbox);
+                Leave("Reconnecting to the master, because the settings have changed", now, outbox);
                 _attemptAt = now;
                 Wait(outbox);
                 break;

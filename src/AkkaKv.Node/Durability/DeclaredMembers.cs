@@ -22,7 +22,7 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
             if (!HostPort.TryParse(word, out var node))
                 return $"'{word}' is not host:port";
             if (declared.Contains(node.ToString()))
-                return $"{node} is there twice";
+                return $"{node} is listed twice";
             declared.Add(node.ToString());
         }
 
@@ -30,7 +30,7 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
             return $"a quorum is turned {(settings.IsOn ? "off" : "on")} by akkakv.replication.quorum.nodes and a restart of all data nodes";
         var isLending = mayLend && declared.Count >= Math.Max(ZonePlanner.LenderMembersMin, settings.NodesMin - 1);
         if (declared.Count < settings.NodesMin && settings.IsOn && !isLending)
-            return string.Create(CultureInfo.InvariantCulture, $"at least {settings.NodesMin} data nodes must count (akkakv.replication.quorum.min-nodes)");
+            return string.Create(CultureInfo.InvariantCulture, $"the quorum needs at least {settings.NodesMin} data nodes (akkakv.replication.quorum.min-nodes)");
         Names = declared;
         return null;
     }

@@ -45,7 +45,7 @@ internal sealed class ReplacementWatch(Fence? fence, ILog log)
             return;
         _madeRoomAt = nowMs;
         if (superior != _superior)
-            log.Warning("{0} has more than this master, which gives its role away", superior);
+            log.Warning("{0} has more data than this master, which asks the sentinels to promote another node", superior);
         _superior = superior;
         fence?.MakeRoom();
     }

@@ -344,7 +344,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         _journal!.Marked();
         if (!isFirst)
             return;
-        _log.Info("This master has everything that a majority of {0} data nodes has, and leads epoch {1}", mark.Members.Count, mark.Epoch);
+        _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
         // The next turn resumes the requests that were waiting for the first mark.
         _fence?.NotifyRightChanged();

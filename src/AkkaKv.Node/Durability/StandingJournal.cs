@@ -203,7 +203,7 @@ internal sealed class StandingJournal(QuorumStanding standing, ReplicationHistor
         }
 
         if (_problem is not null)
-            log.Warning("{0} is written again, and this node confirms writes as usual.", file.FilePath);
+            log.Warning("{0} can be written again, and this node confirms writes as usual.", file.FilePath);
         (_problem, _isBlocked) = (null, false);
     }
 

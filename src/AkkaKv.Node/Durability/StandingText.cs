@@ -21,10 +21,10 @@ internal sealed class StandingText(string shardName, string path)
         StartKind.Whole => string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
         StartKind.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
             + "Its data begin a new replication history, and it counts in the quorum once a master has admitted it. "
-            + $"If the other data nodes have the shard's data, those replace these. If a backup was restored on all of them, send a sentinel {AcceptLoss}.",
+            + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, send a sentinel {AcceptLoss}.",
         StartKind.NoData => Doubt("it starts without its data"),
         StartKind.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
-        StartKind.MemoryLost => Doubt("it did not stop in order, and had no complete append-only file"),
+        StartKind.MemoryLost => Doubt("it did not shut down cleanly, and had no complete append-only file"),
         StartKind.MachineRestarted => Doubt("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
         StartKind.OtherFiles => $"{Doubt("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
         _ => $"the data files are not the ones that this node stopped with, and the other data nodes of the shard would overwrite them. {RestoreSteps} "

@@ -119,7 +119,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
         if (right == WriteRight.Granted && _firstAwaitedSince is { } since)
         {
             _firstAwaitedSince = null;
-            log.Info("A majority of the sentinels stands behind this master, {0} ms after it became one", now - since);
+            log.Info("This master got its first lease from a majority of the sentinels {0} ms after it became the master", now - since);
         }
 
         if (right == _right && !isNews)
@@ -127,9 +127,9 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
         if (right == _right)
             log.Debug("The lease has epoch {0}", quorum?.Epoch ?? 0);
         else if (right == WriteRight.Refused)
-            log.Warning("No majority of the sentinels grants this master a lease: writes are refused");
+            log.Warning("No majority of the sentinels grants this master a lease: writes are refused. Check the sentinels and the network to them");
         else if (_right == WriteRight.Refused && right == WriteRight.Granted)
-            log.Info("A majority of the sentinels has granted this master a lease: writes go on");
+            log.Info("A majority of the sentinels has granted this master a lease: writes are accepted again");
         _right = right;
 
         // Notify on a worker. On this thread the keyspace would run inline, including all messages that reach it meanwhile, and the lease would not be renewed.

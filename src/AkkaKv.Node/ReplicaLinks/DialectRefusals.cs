@@ -35,7 +35,7 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
             return;
         context.Log.Warning(
-            "Replica {0} cannot be asked on its own port what it understands, and is taken for Redis {1}. It is refused if a key needs a newer server. "
+            "Replica {0} cannot be asked on its own port which commands it supports, and is assumed to be Redis {1}. It is refused if a key needs a newer server. "
             + "If it is newer, let this node reach its announced port at the address that it connects from, or set repl-assume-newest-redis",
             feed.Name,
             feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");

@@ -28,7 +28,7 @@ internal sealed class FailedCommands(ReplicationContext context)
             return;
         var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
         context.Log.Warning(
-            "The master's command '{0}' {1}; that makes {2} since the last such line. The data here may differ from the master's until the next full resynchronisation",
+            "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full resynchronisation",
             name,
             context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
             _unsaid);

@@ -212,7 +212,7 @@ internal sealed class FollowedMaster
         var old = _context.Engine.Store.AdoptDetached(load.Store);
         _context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules.Distinct())
-            _context.Log.Warning("The master's snapshot holds data of the module {0}, which are passed over", module);
+            _context.Log.Warning("The master's snapshot holds data of the module {0}, which are not loaded", module);
         Change(Mark);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);

@@ -108,7 +108,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     public void Diverge()
     {
         _hasDiverged = true;
-        giveUp("a command of the master got no memory: everything must come anew");
+        giveUp("a command from the master ran out of memory: this replica needs a full resynchronisation");
     }
 
     /// <summary>The master's stream asks for a confirmation (REPLCONF GETACK).</summary>

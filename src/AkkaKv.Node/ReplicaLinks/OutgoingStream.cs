@@ -61,7 +61,7 @@ internal sealed class OutgoingStream(ReplicationContext context, ReplicationHist
         if (!_hasDiverged)
             return;
         _hasDiverged = false;
-        context.Log.Warning("A command got no memory after it may have changed something: replicas are resynchronised");
+        context.Log.Warning("A command ran out of memory and may be partly applied: the replicas get a full resynchronisation");
         history.StartAnew(context.NewId());
         context.Engine.Propagation.ForgetSelectedDatabase();
         replicas.DropAll();

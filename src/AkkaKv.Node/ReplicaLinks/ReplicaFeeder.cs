@@ -211,7 +211,7 @@ internal sealed class ReplicaFeeder
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _actor.Log.Error("No snapshot for replica {0}, which must be told the length first: {1}", _feed.Connection.PeerName, e.Message);
+            _actor.Log.Error("No snapshot for replica {0}: it needs the length in advance, and the temporary file for that failed: {1}. Free some space, or repair the disk", _feed.Connection.PeerName, e.Message);
             _sendsSnapshot = false;
             _feed.Connection.Close();
             return false;

@@ -124,7 +124,7 @@ internal sealed class ReplicaRequests(
         if (!TryRead(request[2], out var next))
             return "ERR value is not an integer or out of range";
         if (master.MayDiffer)
-            return "ERR This replica could not execute all commands of its master, and would lose what it lacks. REPLICAOF NO ONE makes it a master all the same.";
+            return "ERR This replica could not execute all commands of its master, so a failover would lose those writes. REPLICAOF NO ONE promotes it anyway.";
         var refusal = TakeoverRules.Refusal(!master.IsFollowing, master.WasLinkUp, history, asked, next - 1, replicas.Handshake(session));
         if (refusal is null)
             role.Promote();

@@ -92,7 +92,7 @@ internal sealed class ReplicationRole(
         if (master.Session.Failed.Any)
         {
             // Other replicas have executed the commands that failed here. After a partial resynchronisation their data would differ from this master's.
-            context.Log.Warning("This node could not execute all commands of its former master. Its data count from now on, and whoever follows it gets everything anew");
+            context.Log.Warning("This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();
             history.StartAnew(context.NewId());
         }

@@ -62,7 +62,7 @@ internal sealed class SnapshotLoad : IDisposable
         }
         catch (OutOfMemoryException)
         {
-            return "the system gives no more memory for the master's data beside the own";
+            return "not enough memory to load the master's data in addition to this node's own";
         }
         catch (RdbFormatException error)
         {

@@ -89,7 +89,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
     }
 
     /// <summary>After an unexpected exception the connection's state is unknown, so this closes it and reconnects to the same master.</summary>
-    public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after a defect"));
+    public void StartOver() => Step(new UpstreamInput.Disconnected("The link to the master is closed after an internal error"));
 
     /// <summary>The actor has stopped.</summary>
     public void Close()

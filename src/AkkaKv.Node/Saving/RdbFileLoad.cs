@@ -88,7 +88,7 @@ internal sealed class RdbFileLoad : IDataLoad
                 if (used < length)
                 {
                     IsDamaged = true;
-                    return $"{_path}: the file goes on behind the end of the data, at offset {at - length + used}";
+                    return $"{_path}: the file has extra bytes after the end of the data, at offset {at - length + used}";
                 }
             }
 

@@ -134,7 +134,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         (_load, _rdb) = (null, null);
         if (_abandoned.IsCancellationRequested)
         {
-            _log.Info("The node stops: the data are not loaded to the end");
+            _log.Info("Loading is cancelled, because the node is stopping");
             End(new OperationCanceledException("the node stops while it loads its data"));
             return;
         }
@@ -155,7 +155,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
         context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules)
-            _log.Warning("The file holds data of the module {0}, which are passed over", module);
+            _log.Warning("The file holds data of the module {0}, which are not loaded", module);
         if (load is AofLoad file)
             aof.Continue(file.TakeIncrement());
         if (place is { } history)

@@ -102,7 +102,7 @@ public static class AofCommandScanner
         if (!TryLine(bytes, ref position, out var line))
             return false;
         if (!DecimalNumber.TryParse(line[1..], out value))
-            throw new AofFormatException("a length is no number");
+            throw new AofFormatException("a length is not a number");
         return true;
     }
 
@@ -116,7 +116,7 @@ public static class AofCommandScanner
         if (end < 0 && rest.Length < LineMax)
             return false;
         if (end < 1 || rest[end - 1] != '\r')
-            throw new AofFormatException("a line of a length does not end");
+            throw new AofFormatException("a length line or annotation does not end with CRLF");
         line = rest[..(end - 1)];
         position += end + 1;
         return true;

@@ -97,7 +97,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         lock (_gate)
         {
             if (_manifest.Increments is not [.., var current] || current != last)
-                throw new IOException("the append-only file has begun anew");
+                throw new IOException("the append-only file was replaced meanwhile");
             return AddIncrement();
         }
     }

@@ -177,7 +177,7 @@ public sealed record AofManifest
                     break;
                 case "seq":
                     if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out sequence) || sequence == long.MaxValue)
-                        throw Wrong(number, $"'{value}' is no sequence number");
+                        throw Wrong(number, $"'{value}' is not a sequence number");
                     break;
                 case "type":
                     letter = value.Length == 1 ? value[0] : '?';

@@ -87,7 +87,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         for (long at = 0; handle.Read(chunk, at) is > 0 and var length; at += length)
         {
             if (reader.Feed(chunk.AsSpan(0, length)) < length)
-                throw new RdbFormatException("the file goes on behind the end of the data", reader.Position);
+                throw new RdbFormatException("the file has extra bytes after the end of the data", reader.Position);
         }
 
         reader.Complete();

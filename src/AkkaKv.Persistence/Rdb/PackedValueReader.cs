@@ -116,7 +116,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
             at = Listpack.Next(listpack, Listpack.Next(listpack, at));
             var expiry = Listpack.Get(listpack, at);
             if (!expiry.IsInteger)
-                throw new RdbRefusedException("a field with an expiry that is no number");
+                throw new RdbRefusedException("a field with an expiry that is not a number");
             if (expiry.Integer != 0)
                 CheckFieldExpiry(expiry.Integer);
         }

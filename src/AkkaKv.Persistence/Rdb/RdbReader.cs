@@ -224,7 +224,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 sink.OnModuleSkipped("key metadata");
                 return true;
             case RdbOpcode.KeyMetadata:
-                throw new RdbRefusedException("slots were being moved to the server that wrote the file, whose keys are not whole in it: save it again when that has ended");
+                throw new RdbRefusedException("slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
             default:
                 return TryKeyFact(kind, ref cursor) ?? TryKey(kind, ref cursor);
         }

@@ -87,7 +87,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         if (!_first.TryRead(ref cursor, out var id) || !_second.TryReadNode(ref cursor, out var listpack))
             return false;
         if (id.Length != IdSize)
-            throw new RdbRefusedException("a stream with a node whose id is not one");
+            throw new RdbRefusedException("a stream with a node whose id is invalid");
         var master = Id(id);
         if (PackedValueReader.CheckListpack(listpack) == 0)
             throw new RdbRefusedException("a stream with an empty node");

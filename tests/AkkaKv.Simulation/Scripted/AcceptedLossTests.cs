@@ -55,7 +55,7 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     {
         Launch(InMemory);
         Kill(Node(3));
-        AwaitLog(Node(1), "A majority of the sentinels stands behind this master");
+        AwaitLog(Node(1), "This master got its first lease from a majority of the sentinels");
         World.Run(1_000);
 
         Pause([.. World.SentinelHosts]);

@@ -47,7 +47,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         var members = string.Join(' ', World.DataHosts.Except([replicas[0]]).Select(node => node.Plan.DataAddress));
         AwaitPresent("4/4");
         foreach (var (nodes, reason) in ((string, string)[])
-            [("a:1 b:1", "at least 3 data nodes must count"), ("a:1 b:1 here", "'here' is not host:port"), ("a:1 b:1 a:1", "a:1 is there twice"), ("", "a quorum is turned off by")])
+            [("a:1 b:1", "the quorum needs at least 3 data nodes"), ("a:1 b:1 here", "'here' is not host:port"), ("a:1 b:1 a:1", "a:1 is listed twice"), ("", "a quorum is turned off by")])
         {
             Assert.Contains(reason, Ask(master, "CONFIG", "SET", "quorum-nodes", nodes));
         }

@@ -87,12 +87,12 @@ public sealed class FullSyncQueueTests
         var queue = Begun(2);
         Ready(queue, 0, 2);
         Assert.Empty(Tick(queue, 9_999));
-        Assert.Equal(["drop 1: it has taken nothing of its snapshot for 10000 ms, and others wait for it", "write 2"], Tick(queue, 10_000));
+        Assert.Equal(["drop 1: it has read nothing of its snapshot for 10000 ms, and others wait for it", "write 2"], Tick(queue, 10_000));
 
         queue = Begun(1);
         Assert.Empty(Tick(queue, 100_000));
         Ask(queue, 100_000, 2);
-        Assert.Equal(["drop 1: it has taken nothing of its snapshot for 100000 ms, and others wait for it", "abandon", "begin 2"], Tick(queue, 100_000));
+        Assert.Equal(["drop 1: it has read nothing of its snapshot for 100000 ms, and others wait for it", "abandon", "begin 2"], Tick(queue, 100_000));
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class FullSyncQueueTests
     {
         var queue = Begun(1, new FullSyncSettings(KeptMax: 1000));
         Assert.Empty(Tick(queue, 100_000, kept: 1000));
-        Assert.Equal(["drop 1: 1001 bytes are kept for its snapshot, which it does not take", "abandon"], Tick(queue, 100_000, kept: 1001));
+        Assert.Equal(["drop 1: it is not reading its snapshot, which retains 1001 bytes of memory", "abandon"], Tick(queue, 100_000, kept: 1001));
 
         queue = Begun(1, new FullSyncSettings(KeptMax: 1000));
         Assert.Empty(Tick(queue, 999, kept: 5000));

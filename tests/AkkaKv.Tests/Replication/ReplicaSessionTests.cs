@@ -130,7 +130,7 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.StartsWith("close: what it needs next is no longer kept", Step(session, 1, new ReplicaInput.Tick(1, true))[^1]);
+        Assert.StartsWith("close: the part of the stream that it needs is no longer kept", Step(session, 1, new ReplicaInput.Tick(1, true))[^1]);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class TakeoverRulesTests
     {
         Assert.Equal("ERR PSYNC FAILOVER can't be sent to a master.", TakeoverRules.Refusal(true, true, _history, Id, 100, new ReplicaHandshake()));
         Assert.Equal("ERR PSYNC FAILOVER replid must match my replid.", TakeoverRules.Refusal(false, true, _history, ReplicationId.None, 100, new ReplicaHandshake()));
-        Assert.StartsWith("ERR PSYNC FAILOVER refused: this replica has not been in step", TakeoverRules.Refusal(false, false, _history, Id, 100, new ReplicaHandshake()));
+        Assert.StartsWith("ERR PSYNC FAILOVER refused: this replica has not yet synchronised", TakeoverRules.Refusal(false, false, _history, Id, 100, new ReplicaHandshake()));
     }
 
     [Fact]

@@ -290,7 +290,7 @@ public sealed class UpstreamLinkTests
     public void Changed_credentials_take_the_place_of_an_attempt_that_was_not_let_in_yet()
     {
         var link = ConnectedLink();
-        Assert.Equal(["disconnect", "say Connecting to the master anew, by changed settings", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));
+        Assert.Equal(["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));
         Assert.Equal("connect", Step(link, new UpstreamInput.Position(ReplicationId.None, 0))[^1]);
     }
 

@@ -113,7 +113,7 @@ internal sealed class AofLoad(
                     History = (id, place.Offset, place.Database);
                 (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
                 if (replay.FailedCount > 0)
-                    log.Warning("{0} commands of the append-only file were answered by errors and have changed nothing", replay.FailedCount);
+                    log.Warning("{0} commands of the append-only file returned errors and changed nothing", replay.FailedCount);
             }
 
             path = directory.DirectoryPath;

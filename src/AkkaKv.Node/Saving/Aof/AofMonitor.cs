@@ -33,7 +33,7 @@ internal sealed class AofMonitor(ILog log)
             if (error is not null)
                 log.Error("Error writing to the AOF file: {0}. Writes of clients are refused until it succeeds again.", error);
             else
-                log.Warning("AOF write error looks solved, writes of clients are taken again.");
+                log.Warning("AOF write error looks solved, client writes are accepted again.");
             _shownError = error;
         }
 

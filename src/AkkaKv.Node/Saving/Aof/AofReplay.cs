@@ -215,7 +215,7 @@ internal sealed class AofReplay : IDisposable
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
             var length = file.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))
-                throw At(at, "a length is damaged: other commands stand where its argument should be");
+                throw At(at, "a length is damaged: other commands follow where its argument should be");
         }
 
         return End(session, at, wholeUntil);

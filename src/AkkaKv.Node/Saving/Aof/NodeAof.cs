@@ -303,6 +303,6 @@ internal sealed class NodeAof
         if (_schedule.IsScheduled || _rewrite.IsRunning)
             return;
         _schedule.IsScheduled = true;
-        _log.Warning("The disk failed to take a part of the AOF file that was already acknowledged: the file is rewritten");
+        _log.Warning("An fsync of already acknowledged writes in the AOF file has failed, so the file is rewritten. Check the disk");
     }
 }
