@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What a <see cref="FailoverCoordinator"/> wants done, in order.</summary>
+/// <summary>An action that a <see cref="FailoverCoordinator"/> asks its host to perform, in order.</summary>
 public abstract record FailoverEffect
 {
     private FailoverEffect()

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What FAILOVER asks for.</summary>
+/// <summary>The arguments of FAILOVER.</summary>
 /// <param name="Host">TO: the target's address as INFO shows it, case-insensitive; null for the first replica that catches up.</param>
 /// <param name="Port">TO: the target's port.</param>
 /// <param name="IsForced">FORCE: after the timeout, the target takes over even if it has not caught up.</param>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What a <see cref="FullSyncQueue"/> wants done, in order.</summary>
+/// <summary>An action that a <see cref="FullSyncQueue"/> asks its host to perform, in order.</summary>
 public abstract record FullSyncEffect
 {
     private FullSyncEffect()

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What a <see cref="ReplicaSession"/> wants done, in order.</summary>
+/// <summary>An action that a <see cref="ReplicaSession"/> asks its host to perform, in order.</summary>
 public abstract record ReplicaEffect
 {
     private ReplicaEffect()

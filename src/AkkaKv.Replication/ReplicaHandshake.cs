@@ -67,13 +67,13 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>
     public bool GivesRoleOnlyWithEverything { get; private set; }
 
-    /// <summary>The <see cref="Replication.HashSeedMark"/> of its data ("capa hash-seed-…", AkkaKv's own); empty when it did not say.</summary>
+    /// <summary>The <see cref="Replication.HashSeedMark"/> of the replica's data ("capa hash-seed-…", AkkaKv's own); empty if not sent.</summary>
     public string HashSeedMark { get; private set; } = "";
 
-    /// <summary>The shard that it belongs to ("capa shard:…", AkkaKv's own); empty when it did not say.</summary>
+    /// <summary>The replica's shard ("capa shard:…", AkkaKv's own); empty if not sent.</summary>
     public string ShardName { get; private set; } = "";
 
-    /// <summary>The cluster that it belongs to ("capa cluster:…", AkkaKv's own); empty when it did not say.</summary>
+    /// <summary>The replica's cluster id ("capa cluster:…", AkkaKv's own); empty if not sent.</summary>
     public string ClusterId { get; private set; } = "";
 
     /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>

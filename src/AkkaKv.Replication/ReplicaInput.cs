@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What can happen to a <see cref="ReplicaSession"/>.</summary>
+/// <summary>An event for a <see cref="ReplicaSession"/>.</summary>
 public abstract record ReplicaInput
 {
     private ReplicaInput()

@@ -18,7 +18,7 @@ internal sealed class ReplicationBlock
     /// <summary>The replication offset of the last byte before this block.</summary>
     public long Start { get; set; }
 
-    /// <summary>How many bytes are there. A reader sees a length only after the bytes it covers.</summary>
+    /// <summary>The number of bytes written. A reader sees a new length only after the bytes that it covers.</summary>
     public int Length
     {
         get => Volatile.Read(ref _length);

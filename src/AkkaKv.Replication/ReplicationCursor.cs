@@ -33,7 +33,7 @@ public sealed class ReplicationCursor
     /// <summary>Blocks from this start on must not be written over: the reader may be looking at them.</summary>
     internal long HeldStart => Volatile.Read(ref _heldStart);
 
-    /// <summary>How many bytes are there to read.</summary>
+    /// <summary>The number of unread bytes.</summary>
     public long CountUnread()
     {
         var last = _block;

@@ -1,13 +1,10 @@
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// Which history this node has: its id and offset, the id it had before its last promotion with the offset up to which that id is
-/// still true, and the bytes kept for partial resynchronisation. Decides what a PSYNC gets.
-/// </summary>
+/// <summary>This node's replication history: its id and offset, its id from before the last promotion with the offset up to which that id is valid, and the backlog. Decides whether a PSYNC gets a partial or a full resynchronisation.</summary>
 /// <remarks>The rules are Redis's (PSYNC version 2). A node's id changes when its history diverges from the one that other nodes know. After a promotion, replicas may still resync partially up to the second offset. After a master has started or dropped its backlog, none may.</remarks>
 public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId id)
 {
-    /// <summary>What <see cref="SecondOffset"/> is while there is no second id.</summary>
+    /// <summary>The value of <see cref="SecondOffset"/> while there is no second id.</summary>
     public const long NoSecondOffset = -1;
 
     /// <summary>True while this node has generated the id itself and has not sent it to any replica.</summary>

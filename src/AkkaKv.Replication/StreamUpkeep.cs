@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What a <see cref="StreamUpkeep"/> wants done.</summary>
+/// <summary>An action that a <see cref="StreamUpkeep"/> asks its host to perform.</summary>
 public enum UpkeepEffect
 {
     /// <summary>Append PING to the stream, so that replicas see that the link lives.</summary>

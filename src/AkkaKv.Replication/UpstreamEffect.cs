@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What an <see cref="UpstreamLink"/> wants done, in order.</summary>
+/// <summary>An action that an <see cref="UpstreamLink"/> asks its host to perform, in order.</summary>
 public abstract record UpstreamEffect
 {
     private UpstreamEffect()

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>What can happen to an <see cref="UpstreamLink"/>, apart from bytes.</summary>
+/// <summary>An event for an <see cref="UpstreamLink"/>, other than received bytes.</summary>
 public abstract record UpstreamInput
 {
     private UpstreamInput()
@@ -46,7 +46,7 @@ public abstract record UpstreamInput
 
     /// <summary>The snapshot cannot be loaded. This node's data are unchanged.</summary>
     /// <param name="Reason">What is wrong.</param>
-    /// <param name="IsUnsupported">It holds a type that does not exist here, so the next one will fail as well.</param>
+    /// <param name="IsUnsupported">Whether the snapshot holds a type that does not exist here, so that the next one will fail as well.</param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
     /// <summary>REPLICAOF has named the same master again: the long pause after a snapshot with an unsupported type ends. Nothing else changes.</summary>

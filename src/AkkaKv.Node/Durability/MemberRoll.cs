@@ -41,7 +41,7 @@ internal sealed class MemberRoll
     /// <param name="self">The master's own member state.</param>
     /// <param name="members">The members.</param>
     /// <param name="hasPast">Whether the shard has acknowledged writes that could be missing.</param>
-    /// <param name="acceptLoss">The command that lets the shard continue without them.</param>
+    /// <param name="acceptLoss">The command that lets the shard continue and accept the loss of writes.</param>
     /// <param name="nowMs">Monotonic milliseconds.</param>
     public string? Explain(QuorumStanding self, IReadOnlyList<string> members, bool hasPast, string acceptLoss, long nowMs)
     {

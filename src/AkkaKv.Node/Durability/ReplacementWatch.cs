@@ -17,7 +17,7 @@ internal sealed class ReplacementWatch(Fence? fence, ILog log)
     private string? _loggedProblem;
 
     /// <summary>To be called several times a second.</summary>
-    /// <param name="problem">What keeps this master from serving; null: nothing, or the node is a replica.</param>
+    /// <param name="problem">The reason why this master cannot serve; null if there is none, or the node is a replica.</param>
     /// <param name="isBlocked">Whether the problem is this node's own disk.</param>
     /// <param name="nowMs">Monotonic milliseconds.</param>
     public void LookAtProblem(string? problem, bool isBlocked, long nowMs)

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="path">The path of quorum.json.</param>
 internal sealed class StandingText(string shardName, string path)
 {
-    /// <summary>The command that lets a shard continue when no majority is sure of its data.</summary>
+    /// <summary>The command that lets a shard continue when a majority of its members may have lost writes.</summary>
     public string AcceptLoss { get; } = $"SENTINEL ACCEPT-DATA-LOSS {shardName}";
 
     private string RestoreSteps =>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>What a node loaded at its start. The default value means that it found no files.</summary>
+/// <summary>Describes the files that a node loaded at its start. The default value means that it found none.</summary>
 /// <param name="History">The replication id in the files; null if they record no replication position.</param>
 /// <param name="Offset">The replication offset in the files.</param>
 /// <param name="IsAppendOnly">Whether that position comes from an append-only file, not from an RDB file.</param>

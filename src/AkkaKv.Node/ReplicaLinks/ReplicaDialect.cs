@@ -34,7 +34,7 @@ internal static class ReplicaDialect
         { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
         { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
 
-        // A tool, such as redis-cli --rdb. A backup must have everything.
+        // A tool such as redis-cli --rdb gets the full dialect, because a backup must contain every key.
         { ListeningPort: 0 } or { WantsRdbOnly: true } => Dialect.Current,
         _ => null,
     };

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Applies CONFIG SET to the parts of replication. Used on the keyspace's turn.</summary>
 internal sealed class ReplicationParameters(ReplicationHistory history, StreamUpkeep upkeep, AttachedReplicas replicas, FollowedMaster master, MasterAccess access, ShardQuorum quorum)
 {
-    /// <summary>Registers what a change of each setting does.</summary>
+    /// <summary>Registers the CONFIG SET handlers of the replication settings.</summary>
     public void AddEffects(SettingEffects effects)
     {
         effects.On(Setting.ReplBacklogSize, size => history.Buffer.SizeMax = size);

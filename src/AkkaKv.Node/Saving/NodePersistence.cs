@@ -220,7 +220,7 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <summary>Registers what a change of each setting of saving does.</summary>
+    /// <summary>Registers the CONFIG SET handlers of the RDB settings.</summary>
     public void AddEffects(SettingEffects effects)
     {
         effects.On(Setting.Save, points => SavePoints.TryParse(points, out _savePoints));

@@ -2,7 +2,7 @@ using AkkaKv.Commands;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>What the classes that save and load one node's data share.</summary>
+/// <summary>The services shared by the classes that save and load one node's data.</summary>
 /// <param name="Host">The data node.</param>
 /// <param name="Machine">Its machine.</param>
 /// <param name="Keyspace">Runs work on the keyspace's turn.</param>

@@ -16,7 +16,7 @@ internal static class ShardCopy
     /// </summary>
     /// <param name="self">This node's name among the members.</param>
     /// <param name="memberCount">How many members the shard has, this node included.</param>
-    /// <param name="answers">What each other member has answered; empty for one that did not.</param>
+    /// <param name="answers">The other members' INFO replies; empty for one that did not answer.</param>
     public static bool IsComplete(string self, int memberCount, IEnumerable<string> answers)
     {
         var whole = 0;

@@ -28,7 +28,7 @@ public sealed class AofFile : IAofFile
     public static AofFile Create(IDisk disk, string path) => new(disk, path, FileMode.Create);
 
     /// <summary>Opens an existing file for appending.</summary>
-    /// <exception cref="IOException">It cannot be opened.</exception>
+    /// <exception cref="IOException">The file cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public static AofFile Open(IDisk disk, string path) => new(disk, path, FileMode.Open);
 

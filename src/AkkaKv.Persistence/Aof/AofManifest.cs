@@ -70,7 +70,7 @@ public sealed record AofManifest
         new() { Base = new AofFileInfo(names.Single, 1, AofFileKind.Base), LastBaseSequence = 1 };
 
     /// <summary>Reads a manifest.</summary>
-    /// <exception cref="AofFormatException">It breaks a rule; the message names the line.</exception>
+    /// <exception cref="AofFormatException">The manifest is malformed; the message names the line.</exception>
     public static AofManifest Parse(ReadOnlySpan<byte> text)
     {
         if (text.IsEmpty)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>What the writer of the file does next.</summary>
+/// <summary>The next step of the append-only file's writer.</summary>
 public enum AofStep
 {
     /// <summary>Write the pending bytes.</summary>
@@ -44,7 +44,7 @@ public sealed class AofPacing
     /// <summary>An fsync runs in the background; only one runs at a time.</summary>
     public bool IsFsyncing { get; set; }
 
-    /// <summary>What to do now.</summary>
+    /// <summary>Chooses the writer's next step.</summary>
     /// <param name="nowMs">The time.</param>
     /// <param name="waitingBytes">Bytes that are not written yet.</param>
     /// <param name="hasUnsynced">Whether something is written that was not fsynced.</param>

@@ -9,6 +9,6 @@ public enum FsyncPolicy
     /// <summary>Before any reply is sent.</summary>
     Always,
 
-    /// <summary>When the operating system does it by itself.</summary>
+    /// <summary>No explicit fsync: the operating system flushes the file when it chooses.</summary>
     No,
 }

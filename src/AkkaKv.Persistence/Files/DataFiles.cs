@@ -27,10 +27,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     private string ManifestPath => Path.Combine(_appendDirectory, _names.Manifest);
 
     /// <summary>Keeps the files in a new directory, by hard links where the file system has them. Returns that directory, or null if the node has no data files.</summary>
-    /// <param name="reason">Why; it is stored with the files.</param>
+    /// <param name="reason">The reason, which is stored with the files.</param>
     /// <param name="now">The time, which names the directory.</param>
     /// <param name="keepsAppending">Whether the last increment will grow by commands that the kept set must not get: it is copied then.</param>
-    /// <exception cref="IOException">It could not be done. The node's files are untouched.</exception>
+    /// <exception cref="IOException">The files could not be kept. The node's own files are untouched.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? Keep(string reason, DateTimeOffset now, bool keepsAppending)
     {
@@ -65,7 +65,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     }
 
     /// <summary>Like <see cref="Keep"/>, and then deletes the node's data files. quorum.json stays as evidence that the shard has had a quorum.</summary>
-    /// <exception cref="IOException">It could not be done.</exception>
+    /// <exception cref="IOException">The files could not be moved aside.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? MoveAside(string reason, DateTimeOffset now)
     {

@@ -101,7 +101,7 @@ public static class DurableFiles
     /// <summary>The system's own text for an error, without a path. Clients know these texts from Redis.</summary>
     public static string Reason(Exception error)
     {
-        // On Unix the result of an IOException is errno, as far as it comes from the system.
+        // On Unix, the HResult of an IOException from a system call is errno.
         const int ErrnoMax = 4095;
         return !OperatingSystem.IsWindows() && error is IOException { HResult: > 0 and <= ErrnoMax } ? Marshal.GetPInvokeErrorMessage(error.HResult) : error.Message;
     }

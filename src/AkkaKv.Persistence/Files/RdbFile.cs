@@ -19,7 +19,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     private long _length;
     private long _unsynced;
 
-    /// <summary>Where the file is.</summary>
+    /// <summary>The path of the RDB file.</summary>
     public string FilePath { get; } = Path.Combine(Path.GetFullPath(directory), name);
 
     /// <summary>The path of the new file. It need not be unique, because only one process uses the directory.</summary>
@@ -67,7 +67,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _temporary.Write(stored, end);
     }
 
-    /// <summary>The new file is whole: when this returns, it is the node's file, and survives a loss of power.</summary>
+    /// <summary>Commits the complete new file. When this returns, it has replaced the old one and survives a loss of power.</summary>
     /// <exception cref="IOException">The old file is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">The old file is still there.</exception>
     public void Commit()

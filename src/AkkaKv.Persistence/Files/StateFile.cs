@@ -11,7 +11,7 @@ public sealed class StateFile(IDisk disk, string directory, string name)
 {
     private bool _isDirectoryDurable;
 
-    /// <summary>Where the file is.</summary>
+    /// <summary>The path of the file.</summary>
     public string FilePath { get; } = Path.Combine(directory, name);
 
     /// <summary>Whether the file exists.</summary>

@@ -122,7 +122,7 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
 /// <summary>Which <see cref="Dialect"/> holds which <see cref="ValueFeature"/>.</summary>
 public static class Dialects
 {
-    /// <summary>How many bytes of a payload say what it holds: the type, and for a module's type its id as a number of 64 bits.</summary>
+    /// <summary>The number of bytes that identify a payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;
 
     /// <summary>Whether a server of this dialect can hold a value with the feature.</summary>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Receives keys with their values. A string comes in one call; every other value is begun, comes in any number of calls of its kind, and is
-/// ended, so that a value of any size needs no memory of its own here. Spans are valid during the call only.
-/// </summary>
+/// <summary>Receives keys with their values. A string arrives in one call. Any other value arrives as a begin call, any number of element calls and an end call, so that even a large value needs no buffer. Spans are valid during the call only.</summary>
 /// <remarks>Counts come from the file and are only hints: memory reserved for them must be bounded. The sink must check that elements are distinct. Listpacks and intsets that are passed whole are fully validated: they are well-formed, have complete pairs, numeric scores and ascending integers.</remarks>
 public interface IRdbValueSink
 {
@@ -107,8 +104,8 @@ public interface IRdbValueSink
 }
 
 /// <summary>The id of an entry of a stream.</summary>
-/// <param name="Ms">Its first half, Unix milliseconds.</param>
-/// <param name="Sequence">Its second half.</param>
+/// <param name="Ms">The first half of the id, in Unix milliseconds.</param>
+/// <param name="Sequence">The second half of the id.</param>
 public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparable<RdbStreamId>
 {
     /// <inheritdoc/>

@@ -31,7 +31,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>Where values are written.</summary>
     internal RdbOutput Output => _output;
 
-    /// <summary>What <see cref="Header"/> writes for Redis.</summary>
+    /// <summary>The header that <see cref="Header"/> writes for Redis.</summary>
     internal static ReadOnlySpan<byte> UsualHeader => "REDIS0010"u8;
 
     /// <summary>The header with <see cref="NewestFormatVersion"/>.</summary>

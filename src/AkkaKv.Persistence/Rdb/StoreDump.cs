@@ -22,10 +22,10 @@ public sealed class StoreDump
     private bool _isInValkeyHash;
 
     /// <summary>Writes the preamble; the rest comes with <see cref="Continue"/>.</summary>
-    /// <param name="snapshot">What to write; from now on only this dump continues it, and its owner disposes it.</param>
+    /// <param name="snapshot">The snapshot to write. From now on only this dump may advance it; its owner disposes it.</param>
     /// <param name="output">Where the RDB goes.</param>
     /// <param name="preamble">The RDB's fields about the server.</param>
-    /// <param name="format">How it is written; by default as for a replica.</param>
+    /// <param name="format">The format options; by default those for a replica.</param>
     public StoreDump(StoreSnapshot snapshot, IBufferWriter<byte> output, RdbPreamble preamble, RdbFormat? format = null)
     {
         _snapshot = snapshot;

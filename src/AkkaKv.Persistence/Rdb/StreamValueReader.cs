@@ -32,7 +32,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private RdbStreamId? _lastNode;
     private RdbStreamId? _lastEntry;
 
-    /// <summary>What comes next.</summary>
+    /// <summary>The part of the stream that is read next.</summary>
     private enum Unit
     {
         Node,

@@ -13,7 +13,7 @@ internal sealed class StringReader(RdbLimits limits)
     private byte[] _decompressed = [];
 
     /// <summary>Reads a string. Its declared length is checked before memory is allocated.</summary>
-    /// <exception cref="RdbRefusedException">It is longer than allowed, or damaged.</exception>
+    /// <exception cref="RdbRefusedException">The string is too long, or damaged.</exception>
     public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.StringLengthMax, out value);
 
     /// <summary>Reads a node of a list or stream, which may be longer than a string value.</summary>

@@ -12,7 +12,7 @@ using ScoreText = AkkaKv.Persistence.Rdb.Packed.ScoreText;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Loads the values of an RDB into a database. A listpack or intset within the store's limits is copied whole. Other values are added element by element, to a structure that is sized for the declared count. Duplicate keys and elements are refused.</summary>
-/// <param name="database">Where the first keys go.</param>
+/// <param name="database">The database to load into at first.</param>
 public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
     /// <summary>The most elements to reserve room for, because counts are untrusted. The structure grows by itself beyond that.</summary>
@@ -29,7 +29,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private bool _isSkipped;
     private ValuePlace _place;
 
-    /// <summary>Where keys go.</summary>
+    /// <summary>The database that keys are loaded into.</summary>
     protected Database Database { get; set; } = database;
 
     private EncodingLimits Limits => Database.Contents.Limits;

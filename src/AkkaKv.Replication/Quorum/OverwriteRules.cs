@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Replication;
 
-/// <summary>When a member of a quorum lets a full resynchronisation replace its keys, and when it keeps a copy of them first.</summary>
+/// <summary>Decides when a quorum member lets a full resynchronisation replace its keys, and when it keeps a copy of them first.</summary>
 public static class OverwriteRules
 {
     /// <summary>Why the master has no right to replace the node's data; null if it has.</summary>

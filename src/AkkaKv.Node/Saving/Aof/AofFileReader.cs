@@ -41,7 +41,7 @@ internal sealed class AofFileReader
     /// <summary>The checksum of a part of the file.</summary>
     /// <param name="offset">The file position of the part.</param>
     /// <param name="length">The length of the part.</param>
-    /// <param name="known">What the caller has already read from <paramref name="offset"/> on.</param>
+    /// <param name="known">The bytes that the caller has already read from <paramref name="offset"/> on.</param>
     /// <exception cref="IOException">The disk is broken.</exception>
     public AofChecksum Sum(long offset, long length, ReadOnlySpan<byte> known)
     {

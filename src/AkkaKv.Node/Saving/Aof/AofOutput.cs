@@ -60,7 +60,7 @@ internal sealed class AofOutput
 
     /// <summary>Writes the next bytes of the stream as one block.</summary>
     /// <param name="length">The number of bytes.</param>
-    /// <param name="keepsUntilFsync">Whether they stay in memory until they are fsynced.</param>
+    /// <param name="keepsUntilFsync">Whether the bytes stay in memory until they are fsynced.</param>
     /// <exception cref="IOException">The disk is full or broken. No offset has moved.</exception>
     public void Write(long length, bool keepsUntilFsync)
     {

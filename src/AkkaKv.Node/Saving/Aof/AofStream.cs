@@ -69,7 +69,7 @@ internal sealed class AofStream
     /// Whether a reply must wait. A client that wrote is answered when the system has the write: then the death of the process loses nothing. With <c>always</c> the disk must have it,
     /// and readers wait for that, too.
     /// </summary>
-    /// <param name="isAfterWrite">It belongs to a request that wrote, or follows one.</param>
+    /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
     /// <summary>Appends a piece of a command.</summary>

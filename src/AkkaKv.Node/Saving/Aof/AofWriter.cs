@@ -78,7 +78,7 @@ internal sealed class AofWriter
     /// <summary>The current disk error, or null.</summary>
     public string? Error => Volatile.Read(ref _error);
 
-    /// <summary>When the present write began, or the present fsync for which writes wait, by <see cref="IClock.MonotonicMs"/>; 0: there is none.</summary>
+    /// <summary>The start time (<see cref="IClock.MonotonicMs"/>) of the running write, or of a running fsync that blocks writes; 0 if there is none.</summary>
     public long BusySinceMs => Volatile.Read(ref _busySinceMs);
 
     /// <summary>Whether a write or an fsync is under way.</summary>
@@ -91,7 +91,7 @@ internal sealed class AofWriter
         set => Volatile.Write(ref _policy, (int)value);
     }
 
-    /// <summary>Nothing is fsynced at present (<c>no-appendfsync-on-rewrite</c>).</summary>
+    /// <summary>Whether fsyncs are suspended (<c>no-appendfsync-on-rewrite</c>).</summary>
     public bool IsFsyncSuspended
     {
         get => Volatile.Read(ref _isFsyncSuspended);
@@ -145,7 +145,7 @@ internal sealed class AofWriter
             _work.Exit();
         }
 
-        // The worker sleeps until there is something to fsync.
+        // The worker sleeps while there is nothing to fsync, so wake it for the first unsynced bytes.
         if (isFirst)
             _worker.Wake();
     }

@@ -8,7 +8,7 @@ internal sealed class FsyncedOffsets
     private readonly Queue<(long File, long Replication)> _pairs = new(PairsMax);
     private (long File, long Replication) _last;
 
-    /// <summary>The replication offset up to which the disk has everything.</summary>
+    /// <summary>The replication offset up to which all writes are persisted.</summary>
     public long Reached { get; private set; }
 
     /// <summary>Records the offsets at the end of a turn.</summary>

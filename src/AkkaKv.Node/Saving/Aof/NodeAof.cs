@@ -87,7 +87,7 @@ internal sealed class NodeAof
         return _rewrite.IsRunning ? SaveResult.Done : SaveResult.Scheduled;
     }
 
-    /// <summary>Registers what a change of each setting of the append-only file does.</summary>
+    /// <summary>Registers the CONFIG SET handlers of the append-only file's settings.</summary>
     public void AddEffects(SettingEffects effects)
     {
         effects.OnOrRefuse(Setting.AppendOnly, isOn => isOn ? TurnOn() : TurnOff());

@@ -25,7 +25,7 @@ internal ref struct StreamNode
     }
 
     /// <summary>Checks a well-formed listpack as a stream node. Each id must be above <paramref name="last"/>, the last live id, which is updated.</summary>
-    /// <remarks>A deleted id sets no limit: XSETID lets lower ones follow it.</remarks>
+    /// <remarks>A deleted entry's id is no lower bound, because XSETID lets lower ids follow it.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
 

@@ -13,7 +13,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// </summary>
 internal static class Ziplist
 {
-    /// <summary>Where the first entry is.</summary>
+    /// <summary>The offset of the first entry.</summary>
     public const int HeadSize = 10;
 
     /// <summary>Bytes that the text of an integer can take.</summary>

@@ -12,7 +12,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 /// </summary>
 internal static class Zipmap
 {
-    /// <summary>Where the first field is.</summary>
+    /// <summary>The offset of the first field.</summary>
     public const int HeadSize = 1;
 
     private const byte End = 0xFF;
